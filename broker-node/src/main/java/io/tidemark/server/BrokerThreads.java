@@ -1,6 +1,7 @@
 package io.tidemark.server;
 
 import io.tidemark.broker.storage.directory.LogDirectory;
+import io.tidemark.broker.storage.journal.Journal;
 import io.tidemark.node.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,6 +32,8 @@ final class BrokerThreads {
     private final ThreadPoolExecutor flushes;
     private final ThreadPoolExecutor readers;
     private final ThreadPoolExecutor syncs;
+    private final ThreadPoolExecutor frames;
+    private final ThreadPoolExecutor journalFiles;
     /** A thread of its own, so that ISR changes never wait for a checkpoint. */
     private final ScheduledThreadPoolExecutor isrChanges;
 
@@ -43,6 +46,11 @@ final class BrokerThreads {
         this.blocking = pool(BLOCKING, "blocking");
         this.flushes = pool(SYNCS, "flush");
         this.syncs = pool(SYNCS, "sync");
+        this.frames = pool(1, "journal");
+        this.journalFiles = pool(1, "journal-files");
+        // Each of these tasks starts the next one, also during a stop.
+        frames.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        journalFiles.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.readers = pool(READERS, "reader");
         this.isrChanges = new ScheduledThreadPoolExecutor(
                 1, Threads.numberedDaemons(prefix + "isr"), new ThreadPoolExecutor.DiscardPolicy());
@@ -62,6 +70,10 @@ final class BrokerThreads {
     /** No roll queues behind the syncs in the background, and no acknowledgement behind the creation of many logs. */
     LogDirectory.Workers workers() {
         return new LogDirectory.Workers(blocking, this::flush, syncs, readers);
+    }
+
+    Journal.Threads journal() {
+        return new Journal.Threads(frames, journalFiles, System::nanoTime);
     }
 
     private void flush(Runnable sync) {
@@ -144,6 +156,8 @@ final class BrokerThreads {
         stop(blocking);
         stop(flushes);
         stop(syncs);
+        stop(frames);
+        stop(journalFiles);
         stop(readers);
         stop(isrChanges);
     }

@@ -56,6 +56,9 @@ final class LoopWiring implements Part {
      */
     private static final int RECENT_BYTES = 1 << 20;
 
+    /** The same if the journal reads every write, which may have to wait for a slow frame. */
+    private static final int JOURNALED_BYTES = 8 << 20;
+
     private final BrokerContext broker;
     private final Storage storage;
     private final QuorumWiring quorum;
@@ -77,7 +80,9 @@ final class LoopWiring implements Part {
         LoopSettings settings = new LoopSettings(
                 broker.config().log().unsyncedMaxMs(),
                 storage.drives().all().size(),
-                (int) Math.min(RECENT_BYTES, Runtime.getRuntime().maxMemory() / 64 / count),
+                (int) Math.min(
+                        topicDefaults.log().disk().synced() ? JOURNALED_BYTES : RECENT_BYTES,
+                        Runtime.getRuntime().maxMemory() / 64 / count),
                 LoopSettings.EPOCHS_PER_TURN);
         List<PartitionLoop> loops = new ArrayList<>();
         for (int i = 0; i < count; i++) {

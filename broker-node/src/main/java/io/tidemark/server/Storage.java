@@ -14,8 +14,10 @@ import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.RecentHighWatermarks;
 import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.journal.JournalSettings;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.DiskReport;
+import io.tidemark.node.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -88,6 +90,10 @@ final class Storage implements Part {
                 broker.id(),
                 config.disks(),
                 BrokerSettings.topicDefaults(config).log(),
+                JournalSettings.of(
+                        config.log().journalBytes(),
+                        MemoryBudget.ofProcess().journals()
+                                / config.disks().directories().size()),
                 config.log().reserveBytes(),
                 config.security(),
                 config.protections(),
@@ -111,7 +117,7 @@ final class Storage implements Part {
 
     private DataDrive.Pools assign(Path directory, BrokerThreads threads) {
         diskThreads.put(directory, threads);
-        return new DataDrive.Pools(threads.workers(), threads::impatient);
+        return new DataDrive.Pools(threads.workers(), threads.journal(), threads::impatient);
     }
 
     BrokerThreads threadsOf(Drive drive) {

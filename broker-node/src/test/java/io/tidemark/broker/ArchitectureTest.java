@@ -92,6 +92,7 @@ class ArchitectureTest {
             "storage.remote",
             "storage.directory",
             "storage.log",
+            "storage.journal",
             "storage.io");
 
     private static String[] with(List<String> packages, String... others) {
@@ -252,8 +253,10 @@ class ArchitectureTest {
     void brokerPackagesDependOneWay() {
         uses("storage.io").check(brokerClasses);
         uses("storage.disk", "storage.io").check(brokerClasses);
-        uses("storage.log", "storage.io").check(brokerClasses);
-        uses("storage.directory", "storage.log", "storage.io").check(brokerClasses);
+        uses("storage.journal", "storage.io").check(brokerClasses);
+        uses("storage.log", "storage.journal", "storage.io").check(brokerClasses);
+        uses("storage.directory", "storage.log", "storage.journal", "storage.io")
+                .check(brokerClasses);
         uses("storage.remote", "storage.log", "storage.io").check(brokerClasses);
         uses("storage.compaction", "storage.remote", "storage.directory", "storage.log", "storage.io")
                 .check(brokerClasses);
@@ -271,7 +274,15 @@ class ArchitectureTest {
         uses("partition.tier", with(PARTITIONS, "storage.compaction")).check(brokerClasses);
         uses("partition.loop", with(PARTITIONS)).check(brokerClasses);
         uses("disks", with(PARTITIONS)).check(brokerClasses);
-        uses("disks.drive", "disks", "partition.loop", "storage.directory", "storage.log", "storage.disk", "storage.io")
+        uses(
+                        "disks.drive",
+                        "disks",
+                        "partition.loop",
+                        "storage.directory",
+                        "storage.log",
+                        "storage.journal",
+                        "storage.disk",
+                        "storage.io")
                 .check(brokerClasses);
         onlyIn(BROKER + "disks.drive", BROKER + "disks.drive", SERVER).check(brokerClasses);
         onlyIn(

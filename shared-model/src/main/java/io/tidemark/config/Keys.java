@@ -279,6 +279,9 @@ public final class Keys {
                 choice("log.durability", LogConfig.Durability.REPLICATED)
                         .says("What an acknowledged record has reached on each replica that counts: the page cache"
                                 + " (replicated) or the disk (fsync)."),
+                number("log.journal.bytes", 1L << 30, 0, MAX_LONG)
+                        .says("Most bytes of the journal of each data directory, through which its logs share their"
+                                + " syncs. It takes at most 5 % of the disk; with 0, each log syncs its own segment."),
                 number("log.unsynced.max.ms", 5_000, 0, MAX_INT)
                         .says("Milliseconds within which a write is synced in the background, if the disk keeps up; 0"
                                 + " leaves that to the flush keys and the operating system."),

@@ -13,6 +13,7 @@ package io.tidemark.config;
  * @param indexIntervalBytes bytes of log between two entries of the in-memory index
  * @param messageMaxBytes largest batch that a client may write
  * @param durability where an acknowledged record is stored on each replica that counts
+ * @param journalBytes most bytes of the journal of each data directory; 0 for none
  * @param unsyncedMaxMs time within which a write is synced in the background (G2.9); 0 for no limit
  * @param flushIntervalBytes bytes of log after which it is synced and its index entries are written
  * @param flushIntervalMessages records after which it is synced; with 1, a replica acknowledges only the part of its log
@@ -34,6 +35,7 @@ public record LogConfig(
         int indexIntervalBytes,
         int messageMaxBytes,
         Durability durability,
+        long journalBytes,
         long unsyncedMaxMs,
         long flushIntervalBytes,
         long flushIntervalMessages,
@@ -69,6 +71,7 @@ public record LogConfig(
                 reader.integer("log.index.interval.bytes"),
                 reader.integer("message.max.bytes"),
                 reader.choice("log.durability", Durability.class),
+                reader.number("log.journal.bytes"),
                 reader.number("log.unsynced.max.ms"),
                 reader.number("log.flush.interval.bytes"),
                 reader.number("log.flush.interval.messages"),

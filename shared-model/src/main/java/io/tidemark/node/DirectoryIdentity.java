@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -35,7 +36,13 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
     /** The format of a directory in which a log may start below its first segment, in the cold tier. */
     private static final int TIERED = 3;
 
-    private static final Pattern FORMAT = Pattern.compile("(tidemark\\.format\\.version[\\s=:]+)\\d+");
+    /** The format of a directory whose journal may have records that its segments lack. */
+    private static final int JOURNALED = 4;
+
+    private static final String FORMAT_KEY = "tidemark.format.version";
+
+    /** Holds the format that a directory gets back when its journal is gone. */
+    private static final String FORMER_KEY = "tidemark.former.format.version";
 
     /**
      * Reads the identity; empty if the directory has none. Throws DirectoryException if the file is damaged or not one
@@ -69,22 +76,60 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
 
     /** Returns the content of a {@value #FILE} with the format that versions without the cold tier refuse. */
     public static byte[] asTiered(byte[] content) {
-        return FORMAT.matcher(new String(content, StandardCharsets.UTF_8))
-                .replaceAll(line -> line.group(1) + TIERED)
-                .getBytes(StandardCharsets.UTF_8);
+        return atLeast(content, TIERED);
+    }
+
+    /** Raises the format, or the former one while the directory has a journal. */
+    static byte[] atLeast(byte[] content, int format) {
+        String key = hasJournal(content) ? FORMER_KEY : FORMAT_KEY;
+        String text = new String(content, StandardCharsets.UTF_8);
+        return numberOf(text, key) >= format ? content : with(text, key, format).getBytes(StandardCharsets.UTF_8);
+    }
+
+    public static boolean hasJournal(byte[] content) {
+        return numberOf(new String(content, StandardCharsets.UTF_8), FORMAT_KEY) == JOURNALED;
+    }
+
+    /** Returns the content with the format that versions without a journal refuse. It remembers the former format. */
+    public static byte[] withJournal(byte[] content) {
+        String text = new String(content, StandardCharsets.UTF_8);
+        return hasJournal(content)
+                ? content
+                : with(with(text, FORMAT_KEY, JOURNALED), FORMER_KEY, numberOf(text, FORMAT_KEY))
+                        .getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Undoes {@link #withJournal}. A file that has lost its former format gets the highest one that it can have had. */
+    public static byte[] withoutJournal(byte[] content) {
+        String text = new String(content, StandardCharsets.UTF_8);
+        int former = numberOf(text, FORMER_KEY);
+        return hasJournal(content)
+                ? with(lineOf(FORMER_KEY).matcher(text).replaceAll(""), FORMAT_KEY, former < 1 ? TIERED : former)
+                        .getBytes(StandardCharsets.UTF_8)
+                : content;
+    }
+
+    private static Pattern lineOf(String key) {
+        return Pattern.compile("(?m)^[ \\t]*" + Pattern.quote(key) + "[ \\t=:]+(\\d{1,9})[ \\t]*\\R?");
+    }
+
+    private static int numberOf(String text, String key) {
+        Matcher line = lineOf(key).matcher(text);
+        return line.find() ? Integer.parseInt(line.group(1)) : 0;
+    }
+
+    /** Puts the key on a last line, in the place of its earlier one. */
+    private static String with(String text, String key, int number) {
+        return lineOf(key).matcher(text).replaceAll("").stripTrailing() + "\n" + key + "=" + number + "\n";
     }
 
     /** Writes and syncs the file. After a crash it is either complete or missing (R9.22). */
     void write(Path directory) throws IOException {
-        write(directory, FORMAT_VERSION);
-    }
-
-    void write(Path directory, int format) throws IOException {
         String text = "version=" + META_VERSION
                 + "\ncluster.id=" + clusterId
                 + "\nnode.id=" + nodeId
                 + "\ndirectory.id=" + directoryId
-                + "\ntidemark.format.version=" + format + "\n";
+                + "\n" + FORMAT_KEY + "=" + FORMAT_VERSION + "\n";
         replace(directory, FILE, text);
     }
 
@@ -107,7 +152,7 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
 
     private static DirectoryIdentity parse(Path file, Properties properties) {
         requireVersion(file, properties, "version", META_VERSION);
-        requireVersion(file, properties, "tidemark.format.version", TIERED);
+        requireVersion(file, properties, FORMAT_KEY, JOURNALED);
         try {
             return new DirectoryIdentity(
                     Uuids.requireOfCluster(required(file, properties, "cluster.id")),

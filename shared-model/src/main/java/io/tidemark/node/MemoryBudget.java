@@ -61,6 +61,11 @@ public record MemoryBudget(long bytes) {
         return bytes / 16;
     }
 
+    /** The frames of the journals of all disks. They come from the eighth that has no share. */
+    public long journals() {
+        return bytes / 64;
+    }
+
     /**
      * No large buffer may take the last bytes, so that a broker that lacks memory still sends heartbeats and says so.
      */

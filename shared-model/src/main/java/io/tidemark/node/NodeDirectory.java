@@ -5,6 +5,7 @@ import io.tidemark.config.OwnCommand;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -140,8 +141,9 @@ public final class NodeDirectory implements AutoCloseable {
     /** Makes versions that know only one directory refuse this one. A later format stays. */
     public void markAsOneOfSeveral() throws IOException {
         byte[] content = Files.readAllBytes(path.resolve(DirectoryIdentity.FILE));
-        if (!Arrays.equals(content, DirectoryIdentity.asTiered(content))) {
-            identity.write(path, DirectoryIdentity.ONE_OF_SEVERAL);
+        byte[] marked = DirectoryIdentity.atLeast(content, DirectoryIdentity.ONE_OF_SEVERAL);
+        if (!Arrays.equals(content, marked)) {
+            DirectoryIdentity.replace(path, DirectoryIdentity.FILE, new String(marked, StandardCharsets.UTF_8));
         }
     }
 

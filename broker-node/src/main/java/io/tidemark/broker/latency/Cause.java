@@ -15,8 +15,10 @@ public enum Cause {
     BUSY,
     /** A log began a new segment. */
     ROLL,
-    /** A log with {@code log.durability=fsync} was synced. */
+    /** A log synced its own segment, for which acknowledgements waited. */
     SYNC,
+    /** The journal wrote and synced a frame. */
+    JOURNAL,
     /** Records far from the end of a log were loaded and verified. */
     COLD_READ,
     /** Records were loaded from the store of the cold tier, or waited for the broker's cache or quota first. */
@@ -36,7 +38,7 @@ public enum Cause {
 
     /** True if such a stall of a follower makes its leaders wait. */
     public boolean delaysReplication() {
-        return compareTo(SYNC) <= 0;
+        return compareTo(JOURNAL) <= 0;
     }
 
     /** True if the cause lies with a client or its connection, and delays no other. */

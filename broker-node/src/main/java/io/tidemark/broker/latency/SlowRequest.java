@@ -133,7 +133,7 @@ final class SlowRequest {
         };
         return switch (cause) {
             case FOLLOWER -> new Culprit(cause, stamps.lastFollower, "");
-            case SYNC, COLD_READ -> new Culprit(cause, stamps.directory.toString());
+            case SYNC, JOURNAL, COLD_READ -> new Culprit(cause, stamps.directory.toString());
             case STORE -> new Culprit(cause, coldLimit);
             default -> new Culprit(cause, cause == Cause.CLIENT ? client : "");
         };
@@ -171,6 +171,7 @@ final class SlowRequest {
                 switch (culpritOf(stage).cause()) {
                     case FOLLOWER -> stamps.lastFollower < 0 ? "followers" : "broker " + stamps.lastFollower;
                     case SYNC -> "sync";
+                    case JOURNAL -> "journal";
                     case STORE -> coldLimit.isEmpty() ? "store" : coldLimit;
                     case COORDINATOR -> "coordinator";
                     default -> kind == Explained.FETCH || kind == Explained.SHARE_FETCH ? "read" : "write";

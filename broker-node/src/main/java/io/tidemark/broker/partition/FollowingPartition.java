@@ -55,7 +55,7 @@ public final class FollowingPartition {
     /** G2.10: returns true if a sync must come before the next fetch, and requests that sync. */
     private boolean awaitsSync() {
         LoopServices loop = partition.loop();
-        if (partition.log().recoveryPoint() >= partition.replica().role().syncedBeforeFetch()
+        if (partition.log().durableEnd() >= partition.replica().role().syncedBeforeFetch()
                 || loop.backgroundSyncs(partition.directory()) == null) {
             return false;
         }

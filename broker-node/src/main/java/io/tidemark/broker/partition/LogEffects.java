@@ -172,7 +172,7 @@ final class LogEffects implements Effect.Staging.Cases, Effect.Durable.Cases {
     @Override
     public void on(Effect.PersistEpochs persist) {
         // A leader that stored its epoch would lose the proof that its log was never written (R5.24).
-        if (!partition.log().unwritten() && loop.storesEpochAtOnce()) {
+        if (!partition.log().unwritten() && !partition.log().defersEpochs() && loop.storesEpochAtOnce()) {
             storeEpochs(persist.epochs());
         } else {
             partition.log().announceEpochs(persist.epochs());

@@ -44,6 +44,7 @@ public final class LogMove {
     private final LoopServices loop;
     private final WorkOrder work;
     private final DamageWatch damage;
+    private final LogSyncs syncs;
     private final LogDirectory source;
     private final LogDirectory target;
     private final ReplicationQuota quota;
@@ -66,11 +67,12 @@ public final class LogMove {
 
     private boolean discarded;
 
-    LogMove(OpenPartition partition, DamageWatch damage, LogDirectory target, Runnable ended) {
+    LogMove(OpenPartition partition, LogSyncs syncs, DamageWatch damage, LogDirectory target, Runnable ended) {
         this.partition = partition;
         this.loop = partition.loop();
         this.work = partition.work();
         this.damage = damage;
+        this.syncs = syncs;
         this.source = partition.directory();
         this.target = target;
         this.quota = loop.ports().quotas().disks();
@@ -195,8 +197,24 @@ public final class LogMove {
         phase = Phase.PAUSED;
         pausedAt = loop.now();
         work.hold();
-        work.onceFlushed(() -> loop.post(() ->
-                ifPaused(() -> step(transfer.complete(partition.highWatermark()), () -> ifPaused(this::rename)))));
+        onceFlushed(this::flushSource);
+    }
+
+    /** No replay reaches the folder once it is renamed, and the copy needs the epochs that the log owes to its file. */
+    private void flushSource() {
+        if (syncs.flushIfDurable()) {
+            onceFlushed(this::complete);
+        } else {
+            complete();
+        }
+    }
+
+    private void complete() {
+        step(transfer.complete(partition.highWatermark()), () -> ifPaused(this::rename));
+    }
+
+    private void onceFlushed(Runnable task) {
+        work.onceFlushed(() -> loop.post(() -> ifPaused(task)));
     }
 
     private void ifPaused(Runnable task) {

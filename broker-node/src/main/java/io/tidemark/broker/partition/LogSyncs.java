@@ -7,6 +7,7 @@ import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.LogDirectory;
+import io.tidemark.broker.storage.journal.JournalWrite;
 import io.tidemark.broker.storage.log.FlushTask;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.SegmentLog;
@@ -15,16 +16,17 @@ import java.io.IOException;
 
 /**
  * Syncs the log of one partition while further batches are appended, when its {@link UnsyncedWrites} say so. If the topic asks
- * for that, appends count only once they are synced (B16). The log of any other topic waits in the {@link BackgroundSyncs} of its
- * disk while it has unsynced writes. Called on the partition loop only.
+ * for that, appends count only once they are durable (B16): in the journal, or else by a sync of their own segment. A log with
+ * unsynced writes waits in the {@link BackgroundSyncs} of its disk, or in those of its journal. Called on the partition loop only.
  */
 final class LogSyncs {
     private final OpenPartition partition;
     private final WorkOrder work;
     private final UnsyncedWrites writes = new UnsyncedWrites();
+    private final JournalUse journal;
 
-    /** The directory in whose {@link BackgroundSyncs} this log waits; null if it waits in none. */
-    private LogDirectory scheduledIn;
+    /** Null if this log waits in no schedule. */
+    private BackgroundSyncs scheduledIn;
 
     /** Runs when the next sync has ended; null for nothing. */
     private Runnable afterSync;
@@ -32,6 +34,7 @@ final class LogSyncs {
     LogSyncs(OpenPartition partition) {
         this.partition = partition;
         this.work = partition.work();
+        this.journal = new JournalUse(partition, this);
     }
 
     /** Called after recovery: a process that was killed has left its last writes in the page cache. */
@@ -40,6 +43,11 @@ final class LogSyncs {
             writes.recovered(nowMs());
             schedule();
         }
+    }
+
+    /** Called before a write. Returns true if the journal is likely to take it. */
+    boolean journals(int bytes, int batches) {
+        return synced() && journal.suits(bytes, batches);
     }
 
     void wrote(MonoTime time) {
@@ -60,24 +68,64 @@ final class LogSyncs {
         return partition.settings().log().disk().synced();
     }
 
-    /** Starts to sync what was written, while further batches are appended, if a sync is due and none is in progress. */
+    /** Hands what was written to the journal, and starts a sync if one is due and none is in progress. */
     void syncIfDue() {
-        if (writes.undecided()
-                && writes.decide(work.flushing(), synced() || partition.log().needsFlush())) {
-            sync(null);
+        if (!writes.undecided()) {
+            return;
         }
+        boolean awaited = awaitsOwnSync() && !journal.handOver();
+        if (writes.decide(work.flushing(), awaited || partition.log().needsFlush() || journal.needsCheckpoint())) {
+            sync(null);
+        } else if (synced()) {
+            schedule();
+        }
+    }
+
+    /** True if appends count only once they are durable, and the journal has not taken all of them. */
+    private boolean awaitsOwnSync() {
+        SegmentLog log = partition.log();
+        return synced() && Math.max(log.recoveryPoint(), log.journal().handedTo()) < log.logEndOffset();
     }
 
     /** @param asking is notified of the end; null if the sync has another cause */
     private void sync(BackgroundSyncs asking) {
         writes.demand(false);
+        boolean awaited = awaitsOwnSync();
+        if (awaited) {
+            journal.passedOver();
+        }
         FlushTask task = beginFlush();
         work.flush(
-                synced()
+                awaited
                         ? partition.loop().syncs(partition.directory())
                         : partition.directory().workers().flushes(),
-                synced() ? partition.timed(Cause.SYNC, task::run) : task::run,
+                awaited ? partition.timed(Cause.SYNC, task::run) : task::run,
                 problem -> flushed(task, problem, asking));
+    }
+
+    /** Starts a flush of a paused log whose appends count once they are durable. Returns false if it needs none. */
+    boolean flushIfDurable() {
+        boolean needed = synced() && hasUnsynced();
+        if (needed) {
+            sync(null);
+        }
+        return needed;
+    }
+
+    /** Receives the journal's answer to one write. */
+    void journaled(JournalWrite.Outcome outcome, Throwable problem) {
+        if (problem != null) {
+            work.fail(problem);
+        }
+        journal.answered(outcome);
+        countSynced();
+    }
+
+    /** Called on the loop when the log keeps the journal from freeing a file. */
+    void freeJournal() {
+        SegmentLog log = partition.log();
+        LogDirectory directory = partition.directory();
+        work.run(this::syncSoon, () -> directory.beside(log::leaveJournal));
     }
 
     private FlushTask beginFlush() {
@@ -95,29 +143,36 @@ final class LogSyncs {
         return partition.log().recoveryPoint() < partition.log().logEndOffset();
     }
 
-    /** Returns the age of the oldest write that is not synced; 0 if there is none, or if the partition has stopped. */
+    /** Returns the age of the oldest write that a loss of power could take; 0 if there is none, or if the partition has stopped. */
     long unsyncedForMs() {
         long ageMs = writes.ageMs(nowMs());
-        return ageMs == 0 || work.stopped() || !hasUnsynced() ? 0 : ageMs;
+        if (ageMs == 0
+                || work.stopped()
+                || partition.log().durableEnd() == partition.log().logEndOffset()) {
+            return 0;
+        }
+        return Math.min(ageMs, journal.msSinceProgress(nowMs()));
     }
 
-    /** Sets the timer for {@code flush.ms}, and enters the log in the schedule of its disk (G2.9), as far as they are needed. */
+    /** Sets the timer for {@code flush.ms}, and enters the log in its schedule (G2.9, J9), as far as they are needed. */
     private void schedule() {
-        if (synced() || writes.oldestMs() == UnsyncedWrites.NEVER) {
+        if (writes.oldestMs() == UnsyncedWrites.NEVER) {
             return;
         }
-        long timerMs = writes.takeTimer(nowMs(), limits().ms());
+        long timerMs = synced() ? UnsyncedWrites.NEVER : writes.takeTimer(nowMs(), limits().ms());
         if (timerMs != UnsyncedWrites.NEVER) {
             partition.loop().at(timerMs, this::timerFired);
         }
-        LogDirectory directory = partition.directory();
-        if (scheduledIn != directory && !work.flushing()) {
-            scheduledIn = directory;
-            BackgroundSyncs syncs = partition.loop().backgroundSyncs(directory);
-            if (syncs != null) {
-                syncs.add(this, partition.id(), writes.oldestMs());
-            }
+        BackgroundSyncs syncs = ownSchedule();
+        if (syncs != null && scheduledIn != syncs && !work.flushing()) {
+            scheduledIn = syncs;
+            syncs.add(this, partition.id(), writes.oldestMs());
         }
+    }
+
+    /** Returns null if the age of the log's writes causes no sync. */
+    private BackgroundSyncs ownSchedule() {
+        return synced() ? journal.checkpoints() : partition.loop().backgroundSyncs(partition.directory());
     }
 
     private void timerFired() {
@@ -137,14 +192,14 @@ final class LogSyncs {
      * synced enters the schedule again afterwards, with the same time, so it holds up no other log meanwhile.
      */
     boolean syncFor(BackgroundSyncs asking) {
-        if (work.stopped() || asking != partition.loop().backgroundSyncs(partition.directory())) {
-            // A log that has moved to another disk is in the schedule of that one, or in none if it is synced.
-            if (scheduledIn != partition.directory()) {
-                scheduledIn = null;
-            }
+        if (scheduledIn == asking) {
+            scheduledIn = null;
+        }
+        if (work.stopped() || asking != ownSchedule()) {
+            // A log that has moved to another disk, or whose topic has other settings, is in another schedule or in
+            // none.
             return false;
         }
-        scheduledIn = null;
         if (writes.oldestMs() == UnsyncedWrites.NEVER || work.paused() || work.flushing()) {
             return false;
         }
@@ -203,10 +258,11 @@ final class LogSyncs {
         }
         SegmentLog log = partition.log();
         Replica replica = partition.replica();
-        if (synced() && log.recoveryPoint() > replica.logEnd()) {
-            work.tell(new ReplicaEvent.Written(log.recoveryPoint()));
+        long durableEnd = log.durableEnd();
+        if (synced() && durableEnd > replica.logEnd()) {
+            work.tell(new ReplicaEvent.Written(durableEnd));
         }
-        if (writes.reopen(synced() && replica.logEnd() < log.logEndOffset())) {
+        if (!work.paused() && writes.reopen(awaitsOwnSync())) {
             work.add(LogWriter.WRITE);
         }
         schedule();
@@ -223,19 +279,23 @@ final class LogSyncs {
 
     /**
      * Appends of one leader epoch count before the next one starts. Returns whether all that is written counts; if not, it
-     * is synced first, and {@code again} runs once more.
+     * becomes durable first, and {@code again} runs once more.
      */
     boolean allCounts(Work again) {
         SegmentLog log = partition.log();
         // After a restart the end of the log counts, also if it is not synced and the topic now asks for that.
-        boolean synced = !synced() || log.recoveryPoint() == log.logEndOffset();
-        if (partition.replica().logEnd() == log.logEndOffset() && synced) {
+        boolean durable = !synced() || log.durableEnd() == log.logEndOffset();
+        if (partition.replica().logEnd() == log.logEndOffset() && durable) {
             return true;
         }
-        syncAll(() -> {}, () -> {
+        WorkOrder.Next then = () -> {
             work.add(again);
-            return new ReplicaEvent.Written(log.recoveryPoint());
-        });
+            return log.durableEnd() > partition.replica().logEnd() ? new ReplicaEvent.Written(log.durableEnd()) : null;
+        };
+        // A sync of each segment would slow down a large failover.
+        if (awaitsOwnSync() || !journal.pauseUntilAnswered(then)) {
+            syncAll(() -> {}, then);
+        }
         return false;
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Writes the staged batches of one partition to its log, and returns how far appends count: up to the last written batch, or up
- * to the last synced one if the topic asks for that (B16). Called on the partition loop only.
+ * to the last durable one if the topic asks for that (B16). Called on the partition loop only.
  */
 final class LogWriter {
     /** Writes the staged batches and does nothing else. */
@@ -73,10 +73,10 @@ final class LogWriter {
             return null;
         }
         SegmentLog log = partition.log();
-        long bytes = log.stagedBytes();
+        int bytes = log.stagedBytes();
         MonoTime begun = partition.loop().refreshTime();
         try {
-            log.write(partition.loop().recentWrites());
+            log.write(partition.loop().recentWrites(), syncs.journals(bytes, log.stagedBatches()));
         } catch (IOException e) {
             work.fail(e);
             return null;

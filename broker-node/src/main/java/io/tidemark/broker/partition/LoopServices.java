@@ -74,6 +74,9 @@ public interface LoopServices {
     /** Runs syncs that acknowledgements wait for. Those of one turn start together, after all its writes. */
     Executor syncs(LogDirectory directory);
 
+    /** Returns this loop's link to the journal of that directory; null if it has none. */
+    JournalLink journal(LogDirectory directory);
+
     /** Returns the schedule of the syncs that nothing waits for; null if unsynced writes may be of any age (G2.9). */
     BackgroundSyncs backgroundSyncs(LogDirectory directory);
 

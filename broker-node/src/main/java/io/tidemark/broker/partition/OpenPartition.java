@@ -49,6 +49,9 @@ final class OpenPartition {
     boolean moving;
     /** False while a new log has no files, and if their creation has failed. */
     boolean hasFolder = true;
+
+    /** The way in which the last write became durable. */
+    Cause syncCause = Cause.SYNC;
     /** As in the metadata; the folder follows. */
     private volatile LogName name;
 
@@ -329,6 +332,14 @@ final class OpenPartition {
         };
     }
 
+    /** Keeps a wait that has just ended as a stall, if it was long. */
+    void waited(Cause cause, long ms) {
+        if (ms > 1) {
+            long now = System.nanoTime();
+            loop.stalls().ended(cause, name, directory.path(), now - ms * 1_000_000, now);
+        }
+    }
+
     /**
      * Notes the follower that holds back the high watermark, before an event or a fetch that may move it.
      *
@@ -338,7 +349,7 @@ final class OpenPartition {
         Role.Holdup holdup = replica.role().holdup(loop.now());
         int follower = holdup == null ? fetcher : holdup.follower();
         boolean ownSync = follower < 0 && settings.log().disk().synced();
-        stamper.awaited(ownSync ? Cause.SYNC : Cause.FOLLOWER, follower, holdup == null ? 0 : holdup.ms());
+        stamper.awaited(ownSync ? syncCause : Cause.FOLLOWER, follower, holdup == null ? 0 : holdup.ms());
     }
 
     // ---- effects ----

@@ -417,7 +417,7 @@ public final class PartitionHost {
     /** Begins to move the log (D9). {@code ended} runs when the log has arrived, or stays. */
     public void moveTo(LogDirectory target, String name, Runnable ended) {
         Check.that(move() == null && target != directory(), "a log has one move, to another directory: %s", name());
-        move = new LogMove(partition, damage, target, ended);
+        move = new LogMove(partition, writer.syncs, damage, target, ended);
         move.start(name);
     }
 

@@ -16,15 +16,9 @@ record SettingsChange(OpenPartition partition, LogSyncs syncs, TopicSettings new
         LogStore logs = partition.directory().logs();
         if (logs.synced(partition.claim()) == synced) {
             apply();
-        } else if (synced) {
-            syncs.syncAll(() -> logs.synced(partition.claim(), true), this::apply);
         } else {
-            // Does not touch the log, so a sync in progress may go on.
-            partition.work().hold();
-            partition
-                    .work()
-                    .elsewhere(() -> logs.synced(partition.claim(), false), this::apply)
-                    .run();
+            // A log that stops waiting for syncs must not owe its epochs either: its folder could pass for unwritten.
+            syncs.syncAll(() -> logs.synced(partition.claim(), synced), this::apply);
         }
     }
 

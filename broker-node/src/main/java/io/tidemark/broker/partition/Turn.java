@@ -94,7 +94,7 @@ public final class Turn implements WorkOrder.Owner {
 
     private void tell(ReplicaEvent event) {
         if (event instanceof ReplicaEvent.Written || event instanceof ReplicaEvent.ProduceRequested) {
-            partition.stamper.awaited(writer.syncs.synced() ? Cause.SYNC : Cause.BUSY, -1, 0);
+            partition.stamper.awaited(writer.syncs.synced() ? partition.syncCause : Cause.BUSY, -1, 0);
         } else {
             partition.noteAwaited(-1);
         }

@@ -8,6 +8,7 @@ import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.DirectoryIdentity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -64,6 +65,7 @@ public final class Machine {
     private int lostDisks;
 
     final SegmentLosses segments = new SegmentLosses(this);
+    final JournalChecks journal = new JournalChecks(this);
 
     /** The partitions in whose logs a bit has flipped on this machine. */
     final Set<PartitionId> decayed = new HashSet<>();
@@ -191,6 +193,7 @@ public final class Machine {
         sim.trace().note("crash", id, kind.name());
         trouble.clear();
         if (process != null) {
+            journal.beforeCrash(process);
             process.die();
             process = null;
         }
@@ -199,6 +202,13 @@ public final class Machine {
             lostUnsynced();
             boots++;
             volumes.forEach(volume -> volume.disk.losePower());
+            if (sim.scheduled()
+                    && sim.faultsGoOn()
+                    && sim.profile().log().disk().synced()
+                    && chance.oneIn(4)) {
+                // The power fails again, most likely during the replay.
+                trouble.endAfter(chance.between(1, 20), kind);
+            }
         }
         // The index keeps what it had flushed, which may be more or less than what the log has kept.
         for (Volume volume : volumes) {
@@ -241,6 +251,7 @@ public final class Machine {
                     .histories()
                     .forEach((partition, history) -> history.replaced(id, deleted.getOrDefault(partition, 0L)));
             damagedAt = sim.queue().now();
+            journal.harmed();
             sim.trace().note("restored", id);
         };
     }
@@ -278,6 +289,7 @@ public final class Machine {
         }
         int end = chance.of(batches) + BATCH_PREFIX;
         damagedAt = sim.queue().now();
+        journal.harmed();
         sim.trace().note("cut", id, log.toString(), end);
         disk().cut(ROOT.resolve(log), end);
     }
@@ -298,8 +310,22 @@ public final class Machine {
     /** Deletes a folder of a stopped machine, or a file that is no segment. */
     void loseFile(Chance choice) {
         Volume volume = choice.of(volumes);
+        if (!volume.broken() && JournalChecks.hasEntries(volume) && !choice.oneIn(3)) {
+            // Only a loss of power takes the records that the journal would bring back.
+            crash(Crash.POWER);
+            journal.damage(volume, choice);
+            noteDamage("damaged journal", volume.root.toString());
+            if (choice.oneIn(2)) {
+                trouble.endAfter(choice.between(1, 4), Crash.PROCESS);
+            }
+            return;
+        }
         List<Path> paths = new ArrayList<>();
         for (String name : names(volume.root)) {
+            // A broker does not open a directory without its identity.
+            if (name.equals(DirectoryIdentity.FILE)) {
+                continue;
+            }
             Path path = volume.root.resolve(name);
             paths.add(path);
             names(path).stream()
@@ -316,6 +342,11 @@ public final class Machine {
 
     /** Records that files of this stopped machine were lost or cut. */
     void damaged(String how, String where) {
+        journal.harmed();
+        noteDamage(how, where);
+    }
+
+    private void noteDamage(String how, String where) {
         damagedAt = sim.queue().now();
         sim.checks().histories().values().forEach(history -> history.replaced(id, 0));
         sim.checks().care.seen.add(how);

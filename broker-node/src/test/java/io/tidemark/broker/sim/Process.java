@@ -29,6 +29,7 @@ import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.directory.RecentHighWatermarks;
 import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.broker.storage.scrub.Scrubber;
@@ -368,6 +369,7 @@ public final class Process {
             sim.checks().recovered(machine, log, recovered.getLast());
         }
         directory.allLogsOpened(synced);
+        machine.journal.recovered(directory, Machine.ROOT, recovered);
         directory.registering(incarnation);
         reports = new ArrayList<>();
         for (int i = 0; i < found.size(); i++) {
@@ -397,8 +399,15 @@ public final class Process {
                         new SwapChecks(sim, this).after(pool(sim.profile().slowestSyncMicros())),
                         pool(2_000),
                         alter,
-                        new LogStore(directory, Machine.ROOT, new DiskRoom(0), (log, problem) -> directoryFailed()),
+                        new LogStore(directory, Machine.ROOT, new DiskRoom(0), (log, problem) -> directoryFailed(log)),
                         failures);
+        if (drives == null) {
+            SimJournal.start(
+                    sim,
+                    id(),
+                    ports.directories().only().logs(),
+                    pool(sim.profile().slowestSyncMicros()));
+        }
         // Of the runs without a schedule, only trials from Simulation.LATE_EPOCHS_FROM on have background syncs.
         boolean bounded = sim.trial() != null && sim.plan().postponesEpochs();
         int unsyncedMaxMs = sim.scheduled() ? sim.plan().get(Setting.UNSYNCED_MAX_MS) : bounded ? UNSYNCED_MAX_MS : 0;
@@ -496,9 +505,9 @@ public final class Process {
         listening = true;
     }
 
-    /** A failed rename fails no partition, so only the end of the process, as in production, gets past it. */
-    private void directoryFailed() {
-        if (sim.renames()) {
+    /** A failed rename or journal may fail no partition, so only the end of the process, as in production, gets past it. */
+    private void directoryFailed(LogName log) {
+        if (sim.renames() || log == null) {
             later(chance.delay(10, 50_000), () -> sim.operator().crash(machine, Machine.Crash.PROCESS));
         }
     }

@@ -4,13 +4,16 @@ import io.tidemark.broker.core.replica.LeaderProbe;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.ProducerState;
+import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TierPointer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +102,9 @@ final class ReplicaChecks {
         Replica replica = host.replica();
         if (replica.logStart() > replica.highWatermark() || replica.highWatermark() > replica.logEnd()) {
             throw new Violation("R1.4", describe(process, host));
+        }
+        if (sim.hasDisks() && !host.paused()) {
+            process.machine().journal.afterTurn(host);
         }
         PartitionState state = replica.state();
         if (before != null
@@ -670,7 +676,7 @@ final class ReplicaChecks {
         return registered == null || sim.machine(broker).hasLostSince(registered.incarnationId());
     }
 
-    /** R2.41, R5.24: the epoch in which a leader serves is in its checkpoint, or is postponed and has no batch. */
+    /** R2.41, R5.24: the epoch in which a leader serves is in its checkpoint, or is postponed and has no batch. A log that defers its epochs has stored those below its recovery point and its last segment (J11). */
     private void epochStored(Process process, PartitionHost host, Replica replica) {
         List<EpochAndOffset> entries = replica.epochs().entries();
         if (entries.isEmpty() || replica.state().copy().copied()) {
@@ -681,8 +687,20 @@ final class ReplicaChecks {
             sim.checks().care.seen.add("an epoch is postponed");
             return;
         }
-        int epoch = replica.state().leaderEpoch();
-        ByteBuffer file = process.machine().file(process.machine().folder(host).resolve("leader-epoch-checkpoint"));
+        Path folder = process.machine().folder(host);
+        long flushed = process.machine().names(folder).stream()
+                .mapToLong(Segment::baseOf)
+                .reduce(host.log().recoveryPoint(), Math::max);
+        if (host.log().defersEpochs()
+                && (host.paused()
+                        || flushed <= LogContent.localStart(host)
+                        || !host.log().epochGuesses().equals(EpochGuesses.NONE))) {
+            return;
+        }
+        int epoch = host.log().defersEpochs()
+                ? replica.epochs().epochAt(flushed - 1)
+                : replica.state().leaderEpoch();
+        ByteBuffer file = process.machine().file(folder.resolve("leader-epoch-checkpoint"));
         String text = file == null ? "" : StandardCharsets.UTF_8.decode(file).toString();
         if (!text.contains("\n" + epoch + " ")) {
             throw new Violation("R2.41", describe(process, host) + ": its epoch is not in the checkpoint");

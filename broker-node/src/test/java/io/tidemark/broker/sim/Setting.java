@@ -24,8 +24,8 @@ enum Setting {
     THINK_MS(400, chance -> chance.between(100, 700)),
     LAG_LIMIT_MS(3_000, chance -> chance.between(10, 60) * 100),
     SLOWEST_SYNC_MS(5, chance -> chance.between(1, 30)),
-    /** Brokers acknowledge only synced records. */
-    FSYNC(0, chance -> chance.oneIn(4) ? 1 : 0),
+    /** Brokers acknowledge only durable records, as by default, and have a {@link SimJournal}. Three of four seeds draw this. */
+    FSYNC(0, chance -> chance.oneIn(4) || !chance.oneIn(3) ? 1 : 0),
     SEGMENT_BYTES(1_024, chance -> chance.between(2, 16) << 7),
     FLUSH_BYTES(8 << 10, chance -> chance.between(2, 24) << 10),
     RETENTION_BYTES(-1, chance -> chance.oneIn(4) ? chance.between(4, 32) << 8 : -1),
@@ -109,6 +109,10 @@ enum Setting {
         if (features.contains(Feature.BALANCER)) {
             // The balancer needs a spare broker.
             drawn.put(BROKERS, 4);
+        }
+        if (mode == Schedule.Mode.LOSS && drawn.get(THINK_MS) % 3 != 0) {
+            // A loss of power takes no committed record from brokers that sync.
+            drawn.put(FSYNC, 0);
         }
         if (mode == Schedule.Mode.SITES) {
             Sites.draw(drawn, features, chance.fork());

@@ -124,6 +124,13 @@ final class SimDrive extends DriveLifecycle<SimOpening> {
             failed(use, log, cause);
         });
         opened.recovered(process.id(), logs, synced());
+        process.machine()
+                .journal
+                .recovered(
+                        files,
+                        path(),
+                        logs.stream().map(LogDirectory.Recovered::opened).toList());
+        SimJournal.start(sim, process.id(), opened.logs(), workers.syncs());
         if (moves.alone()) {
             files.judged(process.brokerEpoch(), synced());
         }

@@ -1,11 +1,15 @@
 package io.tidemark.broker.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.tidemark.broker.storage.directory.SyncNotes;
 import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.SimDisk;
+import io.tidemark.node.DirectoryIdentity;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Random;
 
@@ -47,11 +51,16 @@ final class Volume implements SimDisk.Faults {
 
     private void blank() {
         disk = new SimDisk(random);
+        disk.createDirectory(root);
+        try {
+            disk.replace(root.resolve(DirectoryIdentity.FILE), "tidemark.format.version=1\n".getBytes(UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         disk.faults(this);
         if (machine.sim().unsetTimes() != null) {
             disk.clock(machine::wallMs);
         }
-        disk.createDirectory(root);
     }
 
     void format() {
@@ -70,6 +79,9 @@ final class Volume implements SimDisk.Faults {
     /** Called before the directory is opened. Returns true if a sync has failed, whose pages may be evicted by now. */
     boolean afterFailedSync() {
         boolean failed = disk.takeFailedSync();
+        if (failed) {
+            machine.journal.harmed();
+        }
         if (failed && random.nextInt(3) == 0) {
             disk.evict();
         }
@@ -78,6 +90,7 @@ final class Volume implements SimDisk.Faults {
 
     void mountAgain(boolean replaced) {
         mounts++;
+        machine.journal.harmed();
         dead = false;
         hangs = false;
         diesAfter = 0;

@@ -2,7 +2,6 @@ package io.tidemark.quorum.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletableFuture;
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.BackupOrder;
@@ -25,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

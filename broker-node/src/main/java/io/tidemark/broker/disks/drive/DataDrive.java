@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.SpareFolder;
 import io.tidemark.broker.storage.disk.DescriptorShortage;
+import io.tidemark.broker.storage.journal.Journal;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
@@ -40,11 +41,12 @@ public class DataDrive extends DriveLifecycle<OpenDirectory> {
      *
      * @param mayHang receives true while a stop must not wait for them, because they may hang in a failed disk
      */
-    public record Pools(LogDirectory.Workers workers, Consumer<Boolean> mayHang) {}
+    public record Pools(LogDirectory.Workers workers, Journal.Threads journal, Consumer<Boolean> mayHang) {}
 
     final DrivePorts ports;
 
     private final LogDirectory.Workers workers;
+    private final Journal.Threads journal;
     /** True if a directory that is opened again must get its {@link DiskReserve} file back. */
     private volatile boolean keepsReserve;
 
@@ -66,6 +68,7 @@ public class DataDrive extends DriveLifecycle<OpenDirectory> {
                         pools.mayHang));
         this.ports = ports;
         this.workers = pools.workers;
+        this.journal = pools.journal;
     }
 
     /**
@@ -100,6 +103,7 @@ public class DataDrive extends DriveLifecycle<OpenDirectory> {
                 moves,
                 progress,
                 files -> new LogDirectory(use.id(), files, room(), workers, (log, cause) -> failed(use, log, cause)));
+        use.directory().logs().startJournal(ports.journal(), journal);
     }
 
     /**

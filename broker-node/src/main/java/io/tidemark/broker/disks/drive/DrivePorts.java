@@ -1,6 +1,7 @@
 package io.tidemark.broker.disks.drive;
 
 import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.journal.JournalSettings;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.config.ProtectionConfig;
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * The drives' access to the rest of the broker.
  *
  * @param logs the settings with which logs are recovered, before those of their topics are known
+ * @param journal the settings of each directory's journal
  * @param reserveBytes the configured free space of each disk; see {@code DiskRoom}
  * @param node the directory that the process has locked before the broker's start
  * @param sharesNode true if a controller in this process has its log in {@code node}, which must then stay locked
@@ -27,6 +29,7 @@ public record DrivePorts(
         int brokerId,
         DiskConfig config,
         LogSettings logs,
+        JournalSettings journal,
         long reserveBytes,
         SecurityConfig security,
         ProtectionConfig protections,

@@ -26,6 +26,7 @@ final class CauseText {
                     case WRITE -> ": writes to " + detail + " took " + upTo;
                     case ROLL -> ": new segments in " + detail + " took " + upTo;
                     case SYNC -> ": syncs of " + detail + " took " + upTo;
+                    case JOURNAL -> ": the journal of " + detail + " took " + upTo;
                     case COLD_READ -> ": cold reads from " + detail + " took " + upTo;
                     case STORE ->
                         detail.isEmpty()

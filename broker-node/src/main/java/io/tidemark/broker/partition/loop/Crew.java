@@ -15,7 +15,7 @@ import java.util.List;
  *   2. runs the timers that are due
  *   3. writes all batches staged since the last turn, with one gathering write per partition
  *   4. runs the tasks of atTurnEnd: waiting fetches are answered; back to step 3 if they staged something
- *   5. starts the syncs of all these writes, so that they can share one commit of the file system; creates new logs;
+ *   5. hands these writes to the journal, and starts the syncs of the logs that it does not serve; creates new logs;
  *      starts the background syncs that are due
  *   6. lets the followers send their next fetches
  * </pre>

@@ -3,6 +3,7 @@ package io.tidemark.broker.partition.loop;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.BackgroundSyncs;
+import io.tidemark.broker.partition.JournalLink;
 import io.tidemark.broker.partition.LogCreations;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.MirrorSources;
@@ -222,6 +223,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public Executor syncs(LogDirectory directory) {
         return due.syncs(directory);
+    }
+
+    @Override
+    public JournalLink journal(LogDirectory directory) {
+        return due.journal(directory);
     }
 
     @Override

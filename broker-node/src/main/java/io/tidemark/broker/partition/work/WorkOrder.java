@@ -337,6 +337,11 @@ public final class WorkOrder {
         resume(null, () -> null);
     }
 
+    /** Like {@link #release()}; {@code then} runs before the work that has been waiting. */
+    public void release(Next then) {
+        resume(null, then);
+    }
+
     /** Runs {@code start} now, or when the flush and the swap in progress are done. */
     public void onceFlushed(Runnable start) {
         if (flushing || swapping) {

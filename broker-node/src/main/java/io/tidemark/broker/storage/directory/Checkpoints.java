@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.directory;
 
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.broker.storage.journal.JournalContent;
 import io.tidemark.broker.storage.log.EpochCheckpoint;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogRecovery;
@@ -149,7 +150,8 @@ final class Checkpoints {
         }
     }
 
-    LogRecovery.Known known(LogName log, boolean cleanStop, boolean sameBoot, boolean own, boolean newCache) {
+    LogRecovery.Known known(
+            LogName log, boolean cleanStop, boolean sameBoot, boolean own, boolean newCache, JournalContent journal) {
         return new LogRecovery.Known(
                 cleanStop,
                 sameBoot,
@@ -157,7 +159,12 @@ final class Checkpoints {
                 logStarts.getOrDefault(log, 0L),
                 recoveryPoints.getOrDefault(log, 0L),
                 own,
-                newCache);
+                newCache,
+                journal);
+    }
+
+    long highWatermark(LogName log) {
+        return highWatermarks.getOrDefault(log, 0L);
     }
 
     long firstDirty(LogName log) {

@@ -1,9 +1,14 @@
 package io.tidemark.broker.storage.directory;
 
 import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
 import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.broker.storage.journal.Journal;
+import io.tidemark.broker.storage.journal.JournalContent;
+import io.tidemark.broker.storage.journal.JournalHome;
+import io.tidemark.broker.storage.journal.JournalSettings;
 import io.tidemark.broker.storage.log.CheckpointGuard;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogRecovery;
@@ -11,12 +16,13 @@ import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SetAsideRecords;
+import io.tidemark.broker.storage.log.StampNote;
 import io.tidemark.model.Check;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
-import io.tidemark.node.DirectoryIdentity;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +32,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -59,6 +66,17 @@ public final class DataDirectory implements AutoCloseable {
     private final LossEvidence losses;
     private final RecentHighWatermarks recent;
     private final RemovedLogs removed;
+    private final NewLogs newLogs;
+    private final DirectoryFormat format;
+    private final String runId;
+    private final AtomicLong draws = new AtomicLong();
+
+    /** The entries that the last run has left, from {@link #startLoading} until {@link #allLogsOpened}. */
+    private volatile JournalContent replayed = JournalContent.NONE;
+
+    /** Null unless {@link #startJournal} was called. */
+    private volatile Journal journal;
+
     private final Map<LogName, SegmentLog> open = new HashMap<>();
     /** The mounts of the open logs, through which their folders are renamed or moved. */
     private final Map<LogName, LogMount> movable = new ConcurrentHashMap<>();
@@ -80,7 +98,10 @@ public final class DataDirectory implements AutoCloseable {
         this.recent = new RecentHighWatermarks(disk, root);
         this.losses = new LossEvidence(disk, root, boot, runId, lastRun, checkpoints.witnessDamaged());
         this.folders = new PartitionFolders(disk, root);
-        this.removed = new RemovedLogs(folders, checkpoints, losses, index);
+        this.newLogs = new NewLogs(disk, root);
+        this.format = new DirectoryFormat(disk, root);
+        this.runId = runId;
+        this.removed = new RemovedLogs(folders, checkpoints, newLogs, losses, index);
     }
 
     /**
@@ -104,6 +125,7 @@ public final class DataDirectory implements AutoCloseable {
             disk.delete(root.resolve(RunEvidence.FILE));
         }
         DataDirectory directory = new DataDirectory(disk, root, index, boot, runId);
+        directory.newLogs.restore();
         if (!moves.elsewhere().isEmpty()) {
             // First, because a checkpoint that is written anew no longer shows its damage.
             directory.losses.keepDoubts();
@@ -207,6 +229,14 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Deletes the marker of the orderly stop (R7.4). Call this before the first log is opened. */
     public synchronized void startLoading() throws IOException {
+        replayed = format.readJournal();
+        if (replayed.damage().isPresent()) {
+            LOG.warn(
+                    "the journal is damaged: {}. Any log of this directory may lack records, so the controllers compare"
+                            + " them with the other replicas; check the disk",
+                    replayed.damage().get());
+            losses.doubtAll(foundNames());
+        }
         // First, because the steps below delete the checkpoint entries that show which logs are missing.
         losses.keepDoubts();
         CleanShutdownFile.delete(disk, root);
@@ -240,7 +270,8 @@ public final class DataDirectory implements AutoCloseable {
         LogRecovery.Known known;
         synchronized (this) {
             Check.that(loading, "startLoading comes before the first log");
-            known = checkpoints.known(log.name(), cleanBrokerEpoch.isPresent(), sameBoot(), own, losses.newCache());
+            known = checkpoints.known(
+                    log.name(), cleanBrokerEpoch.isPresent(), sameBoot(), own, losses.newCache(), replayed);
         }
         // If only synced records were acknowledged, a torn end is no loss, whatever the topic asks for now.
         boolean synced = settings.disk().synced() || losses.lastRun().synced(log.name());
@@ -341,6 +372,18 @@ public final class DataDirectory implements AutoCloseable {
             }
 
             @Override
+            public long newStamp() {
+                return StampNote.of(randomBits());
+            }
+
+            @Override
+            public void beforeNewStamp() throws IOException {
+                synchronized (DataDirectory.this) {
+                    newLogs.forget(List.of(folder.name()));
+                }
+            }
+
+            @Override
             public void beforeRecords() throws IOException {
                 if (!named) {
                     synchronized (DataDirectory.this) {
@@ -357,18 +400,46 @@ public final class DataDirectory implements AutoCloseable {
      * A write names all open logs, so the partitions of a new topic share it.
      */
     private void nameInCheckpoints(List<LogName> logs) throws IOException {
-        if (logs.stream().anyMatch(log -> open.containsKey(log) && !checkpoints.has(log))) {
+        List<LogName> present = logs.stream().filter(open::containsKey).toList();
+        boolean unlisted = present.stream().anyMatch(log -> newLogs.lacks(log, open.get(log)));
+        if (unlisted || !present.stream().allMatch(checkpoints::has)) {
             // First, or a loss of power could keep the name of a new log without its folder.
             disk.syncDirectory(root);
+            if (unlisted) {
+                newLogs.add(open);
+            }
             checkpoints.add(open.keySet());
         }
     }
 
+    /** The run's id is random, so that the simulation stays repeatable and a broker's numbers cannot be guessed. */
+    private long randomBits() {
+        return Hashing.sha256()
+                .hashString(runId + " " + root + " " + draws.incrementAndGet(), StandardCharsets.UTF_8)
+                .asLong();
+    }
+
+    /** Lets the logs share their syncs from now on. Call this after {@link #allLogsOpened}. */
+    void startJournal(JournalSettings settings, JournalHome home, Journal.Threads threads) {
+        journal = new Journal(disk, root, randomBits(), settings, home, threads);
+    }
+
+    /** Returns null if every log syncs its own segment. Does not block. */
+    Journal journal() {
+        return journal;
+    }
+
+    synchronized void markAsJournaled() throws IOException {
+        if (closed) {
+            throw new IOException(root + " is closed");
+        }
+        format.markAsJournaled();
+    }
+
     /** Makes earlier versions refuse this directory: they would take the first segment of a log for its start (H9). */
     synchronized void markAsTiered() throws IOException {
-        Path file = root.resolve(DirectoryIdentity.FILE);
-        if (!tiered && disk.exists(file)) {
-            disk.replace(file, DirectoryIdentity.asTiered(disk.read(file)));
+        if (!tiered) {
+            format.markAsTiered();
         }
         tiered = true;
     }
@@ -392,9 +463,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the committed records of an open log, as far as this directory has stored its high watermark. */
     private synchronized SpareFolder.Committed committed(FoundLog found) {
-        long mark = Math.max(
-                recent.of(found.id()).offset(),
-                checkpoints.known(found.name(), false, false, true, false).highWatermark());
+        long mark = Math.max(recent.of(found.id()).offset(), checkpoints.highWatermark(found.name()));
         return SpareFolder.Committed.of(open.get(found.name()), mark);
     }
 
@@ -419,6 +488,9 @@ public final class DataDirectory implements AutoCloseable {
         nameInCheckpoints(
                 List.copyOf(Maps.filterValues(open, log -> !log.unwritten()).keySet()));
         losses.allLogsOpened(foundNames(), synced, cleanBrokerEpoch);
+        // Last, when the replayed logs are flushed and the doubts are stored (J1, J8).
+        closeReplayed();
+        format.dropJournal();
         new RenameNote(disk, root).delete();
     }
 
@@ -439,6 +511,7 @@ public final class DataDirectory implements AutoCloseable {
         RenameNote note = new RenameNote(disk, root);
         note.write(renames);
         checkpoints.copy(renames);
+        newLogs.copy(renames);
         losses.storeSynced(renames.keySet().stream().collect(Collectors.toMap(renames::get, losses::synced)));
         for (Map.Entry<LogName, LogName> rename : renames.entrySet()) {
             movable.get(rename.getKey()).folder.moveTo(rename.getValue());
@@ -448,6 +521,7 @@ public final class DataDirectory implements AutoCloseable {
         disk.syncDirectory(root);
         moved.run();
         checkpoints.forget(renames.keySet());
+        newLogs.forget(renames.keySet());
         losses.storeSynced(Maps.asMap(renames.keySet(), old -> false));
         note.delete();
         return true;
@@ -515,6 +589,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Stores the recovery points and first dirty offsets of all open logs. Called once a minute, and at the stop. */
     public synchronized void checkpointRecoveryPoints() throws IOException {
         checkpoints.storeRecoveryPoints(open, index);
+        newLogs.shorten();
     }
 
     /**
@@ -630,6 +705,7 @@ public final class DataDirectory implements AutoCloseable {
         open.remove(name);
         movable.remove(name);
         checkpoints.forget(Set.of(name));
+        newLogs.forget(Set.of(name));
         synced(name, false);
     }
 
@@ -638,6 +714,11 @@ public final class DataDirectory implements AutoCloseable {
         checkpointRecoveryPoints();
         checkpointLogStarts(() -> {});
         index.flush();
+        if (journal != null) {
+            journal.close();
+            Check.that(!journal.isNeeded(), "an orderly stop has synced every log");
+            format.dropJournal();
+        }
         CleanShutdownFile.write(disk, root, brokerEpoch);
         close();
     }
@@ -646,6 +727,15 @@ public final class DataDirectory implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        if (journal != null) {
+            journal.close();
+        }
+        closeReplayed();
         index.close();
+    }
+
+    private void closeReplayed() {
+        replayed.close();
+        replayed = JournalContent.NONE;
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.directory;
 
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.Gate;
+import io.tidemark.broker.storage.journal.Journal;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.PartitionId;
@@ -130,6 +131,17 @@ public final class LogDirectory {
         return logs;
     }
 
+    /** Returns null if every log syncs its own segment. */
+    public Journal journal() {
+        return files().journal();
+    }
+
+    /** Returns the recent average time of a small frame of the journal; 0 while it is unknown. */
+    public long syncMicros() {
+        Journal journal = journal();
+        return journal == null ? 0 : journal.frameMicros();
+    }
+
     public DiskRoom room() {
         return logs.room();
     }
@@ -246,7 +258,7 @@ public final class LogDirectory {
     }
 
     /** Runs work in the background. An I/O error in it fails the directory. */
-    void beside(Gate.Action work) {
+    public void beside(Gate.Action work) {
         workers.blocking().execute(() -> {
             try {
                 work.run();

@@ -44,6 +44,16 @@ final class LogMount implements CheckpointGuard {
     }
 
     @Override
+    public long newStamp() {
+        return checkpoints.newStamp();
+    }
+
+    @Override
+    public void beforeNewStamp() throws IOException {
+        checkpoints.beforeNewStamp();
+    }
+
+    @Override
     public void beforeRecords() throws IOException {
         checkpoints.beforeRecords();
     }

@@ -99,6 +99,9 @@ final class LogRemovals {
             if (request.log == null) {
                 store.directory.discardUnfinished(request.claim.held);
             } else {
+                if (request.removal != Removal.DELETE) {
+                    request.log.leaveJournal();
+                }
                 request.log.abandon();
                 logs.put(found(request.claim), request.removal);
             }
@@ -107,6 +110,8 @@ final class LogRemovals {
         Map<Request, Path> folders = new LinkedHashMap<>();
         for (Request request : batch) {
             if (request.log != null) {
+                // J6: until the rename was durable, a loss of power could bring the log back.
+                request.log.journal().retire();
                 folders.put(request, renamed.get(found(request.claim)));
             }
             store.claims.removed(request.claim);

@@ -2,6 +2,9 @@ package io.tidemark.broker.storage.directory;
 
 import com.google.common.collect.Maps;
 import io.tidemark.broker.storage.io.LostWritesException;
+import io.tidemark.broker.storage.journal.Journal;
+import io.tidemark.broker.storage.journal.JournalHome;
+import io.tidemark.broker.storage.journal.JournalSettings;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.OpenedLog;
@@ -61,6 +64,35 @@ public final class LogStore {
         this.onFailure = onFailure;
         this.starts = new LogStartStore(directory);
         directory.logs().forEach(log -> claims.found(log.name(), log.id()));
+    }
+
+    /** Lets the logs share their syncs from now on, unless the settings turn that off. Call this once all are recovered. */
+    public void startJournal(JournalSettings settings, Journal.Threads threads) {
+        if (settings.bytes() > 0) {
+            directory.startJournal(settings, new Home(), threads);
+        }
+    }
+
+    private final class Home implements JournalHome {
+        @Override
+        public long totalBytes() {
+            return room.totalBytes();
+        }
+
+        @Override
+        public long spareBytes() {
+            return room.totalBytes() <= 0 ? Long.MAX_VALUE : room.freeBytes() - room.reserveBytes();
+        }
+
+        @Override
+        public void beforeFirstFrame() throws IOException {
+            directory.markAsJournaled();
+        }
+
+        @Override
+        public void failed(IOException problem) {
+            LogStore.this.failed(null, problem);
+        }
     }
 
     public LogStartStore starts() {

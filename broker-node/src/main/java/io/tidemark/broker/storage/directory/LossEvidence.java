@@ -72,6 +72,11 @@ final class LossEvidence {
         found.stream().filter(lastRun.syncedLogs()::contains).forEach(syncedLogs::add);
     }
 
+    /** Like {@link #doubt} for many logs; durable after {@link #keepDoubts}. */
+    void doubtAll(Set<LogName> logs) {
+        doubted.addAll(logs);
+    }
+
     String evidence(boolean synced) {
         String since = RegisterBroker.SINCE + lineage(synced);
         return synced ? RegisterBroker.SYNCED + since : boot.mount().isEmpty() ? "" : boot.mount() + since;

@@ -19,9 +19,13 @@ public final class NewLog {
     private final LogMount mount;
     private final OpenedLog opened;
 
+    /** True if the log acknowledges only durable records. {@link NewLogs} then stands in for the syncs of its files. */
+    private final boolean journaled;
+
     /** Does not block. The name must stay free until {@link #create} has returned. */
     public NewLog(DataDirectory directory, LogName name, PartitionId id, LogSettings settings) {
         this.directory = directory;
+        this.journaled = settings.disk().synced();
         this.folder = LogFileNames.directory(directory.root, name);
         this.mount = directory.mountAt(folder, name);
         this.opened =
@@ -34,16 +38,20 @@ public final class NewLog {
 
     /**
      * Blocking: creates the folder and its files, and returns {@link #opened}. Several threads may create logs at the same
-     * time. The names become durable with the first flush of the log; before that it has nothing to lose.
+     * time. The names become durable with the first flush of the log.
      */
     public OpenedLog create() throws IOException {
         LogName name = mount.folder.name();
         PartitionId id = opened.log().id();
         directory.makeWayFor(name, id);
         directory.disk.addDirectory(folder);
-        PartitionMetadata.write(directory.disk, folder, id.topicId());
+        if (journaled) {
+            PartitionMetadata.writeUnsynced(directory.disk, folder, id.topicId());
+        } else {
+            PartitionMetadata.write(directory.disk, folder, id.topicId());
+        }
         LogFileNames.keepTopic(directory.disk, folder, name);
-        EmptyLog.createFiles(opened.log());
+        EmptyLog.createFiles(opened.log(), journaled);
         directory.adopt(opened.log(), mount);
         return opened;
     }

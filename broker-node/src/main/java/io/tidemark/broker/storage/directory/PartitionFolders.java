@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.Segment;
+import io.tidemark.broker.storage.log.StampNote;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -67,7 +68,7 @@ final class PartitionFolders {
                             new PartitionId(topicId.get(), logName.get().partition());
                     found.add(new FoundLog(logName.get(), id, path));
                     missing.remove(logName.get());
-                } else if (isUnwritten(path, logName.filter(expected::contains).isPresent())) {
+                } else if (isUnwritten(path, logName.filter(expected::contains).isPresent() || hasStamp(path))) {
                     logName.filter(log -> !written.contains(log)).ifPresent(missing::remove);
                     disk.delete(path);
                 } else {
@@ -89,6 +90,10 @@ final class PartitionFolders {
         }
         missing.removeIf(log -> removed.contains(withoutTopicId(removedName(log, TopicId.ZERO))));
         return missing;
+    }
+
+    private boolean hasStamp(Path folder) throws IOException {
+        return new StampNote(disk, folder, disk.list(folder)).get() != StampNote.NONE;
     }
 
     /** True if the folder has no segment. One that this directory has created may also have an empty first segment. */

@@ -18,6 +18,7 @@ import java.util.Set;
 final class RemovedLogs {
     private final PartitionFolders folders;
     private final Checkpoints checkpoints;
+    private final NewLogs newLogs;
     private final LossEvidence losses;
     private final OffsetIndex index;
     private final Set<LogName> names = new HashSet<>();
@@ -27,9 +28,15 @@ final class RemovedLogs {
     /** The folders that only wait for {@link #finish}. */
     private final Set<Path> emptied = new LinkedHashSet<>();
 
-    RemovedLogs(PartitionFolders folders, Checkpoints checkpoints, LossEvidence losses, OffsetIndex index) {
+    RemovedLogs(
+            PartitionFolders folders,
+            Checkpoints checkpoints,
+            NewLogs newLogs,
+            LossEvidence losses,
+            OffsetIndex index) {
         this.folders = folders;
         this.checkpoints = checkpoints;
+        this.newLogs = newLogs;
         this.losses = losses;
         this.index = index;
     }
@@ -67,6 +74,7 @@ final class RemovedLogs {
             return;
         }
         checkpoints.forget(names);
+        newLogs.forget(names);
         losses.storeSynced(Maps.asMap(names, name -> false));
         index.deleteLogs(ids);
         for (Path folder : emptied) {

@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.io.LostWritesException;
 import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.io.UnreadableException;
 import io.tidemark.node.ClusterClock;
+import io.tidemark.node.DirectIo;
 import io.tidemark.node.FileLookup;
 import io.tidemark.node.MemoryBudget;
 import java.io.File;
@@ -15,6 +16,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -35,6 +37,9 @@ import java.util.stream.Stream;
 public final class RealDisk implements Disk {
     /** The duration of larger writes and syncs says more about their size than about the disk. */
     private static final int SMALL_BYTES = 1 << 20;
+
+    /** See {@link #openForBlocks}. */
+    private static final int ALIGNED_BYTES = 4096;
 
     private final Set<StandardOpenOption> access;
     private final LongConsumer wrote;
@@ -90,6 +95,17 @@ public final class RealDisk implements Disk {
     @Override
     public File openPastCache(Path path) throws IOException {
         return directReads.open(path);
+    }
+
+    /** Such a write waits for the device as a sync does, so its time says nothing about the page cache. */
+    @Override
+    public File openForBlocks(Path path) throws IOException {
+        try (File reader = openPastCache(path)) {
+            if (!(reader instanceof DirectFile) || ALIGNED_BYTES % blockBytes != 0) {
+                return open(path);
+            }
+        }
+        return new ChannelFile(path, openChannel(path, StandardOpenOption.WRITE, DirectIo.OPTION), _ -> {});
     }
 
     private File openDirect(Path path) throws IOException {
@@ -228,7 +244,7 @@ public final class RealDisk implements Disk {
         return openFiles;
     }
 
-    private FileChannel openChannel(Path path, StandardOpenOption... options) throws IOException {
+    private FileChannel openChannel(Path path, OpenOption... options) throws IOException {
         return patiently(() -> FileChannel.open(path, options));
     }
 
@@ -246,6 +262,7 @@ public final class RealDisk implements Disk {
     private final class ChannelFile implements File {
         private final Path path;
         private final FileChannel channel;
+        private final LongConsumer writeTimes;
         /**
          * Position of the channel after the last write, -1 if unknown. Most writes continue there, which saves a seek.
          */
@@ -254,6 +271,11 @@ public final class RealDisk implements Disk {
         private final AtomicLong unsyncedBytes = new AtomicLong();
 
         ChannelFile(Path path, FileChannel channel) {
+            this(path, channel, wrote);
+        }
+
+        ChannelFile(Path path, FileChannel channel, LongConsumer writeTimes) {
+            this.writeTimes = writeTimes;
             this.path = path;
             this.channel = channel;
         }
@@ -304,7 +326,7 @@ public final class RealDisk implements Disk {
             }
             next = position + size;
             unsyncedBytes.addAndGet(size);
-            report(wrote, size, startNanos);
+            report(writeTimes, size, startNanos);
         }
 
         /** Writes buffers from {@code first} on, but at most one piece of those that are on the heap. */

@@ -27,6 +27,14 @@ public interface Disk {
         return open(path);
     }
 
+    /**
+     * Opens a file with content for writes of whole blocks of 4 KiB from aligned direct buffers. They pass the page cache if
+     * the file system can do that.
+     */
+    default File openForBlocks(Path path) throws IOException {
+        return open(path);
+    }
+
     /** Opens a new, empty file for reading and writing. Replaces the file if there is one. */
     File create(Path path) throws IOException;
 

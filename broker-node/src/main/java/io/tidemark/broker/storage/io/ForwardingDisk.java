@@ -76,6 +76,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public File openForBlocks(Path path) throws IOException {
+        return disk.openForBlocks(path);
+    }
+
+    @Override
     public boolean exists(Path path) throws IOException {
         return disk.exists(path);
     }

@@ -47,6 +47,11 @@ public final class GuardedDisk extends ForwardingDisk {
     }
 
     @Override
+    public Disk.File openForBlocks(Path path) throws IOException {
+        return guard.get(() -> new GuardedFile(super.openForBlocks(path)));
+    }
+
+    @Override
     public boolean exists(Path path) throws IOException {
         return guard.get(() -> super.exists(path));
     }

@@ -25,4 +25,12 @@ public interface CheckpointGuard {
      * loss of the whole folder (B1). Durable on return.
      */
     default void beforeRecords() throws IOException {}
+
+    /** Returns a stamp that no folder has had; {@link StampNote#NONE} if no journal can serve the log. Does not block. */
+    default long newStamp() {
+        return StampNote.NONE;
+    }
+
+    /** Called before a flushed log changes its stamp, so that no start brings the old one back. Durable on return. */
+    default void beforeNewStamp() throws IOException {}
 }

@@ -7,6 +7,7 @@ import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Builds the log of a new partition in two steps: first in memory, and later its files. In between it can be read and can
@@ -29,18 +30,24 @@ public final class EmptyLog {
                 settings,
                 new SegmentLog.Bounds(0, 0, 0),
                 new Completeness(disk, directory),
-                new SettlementFile(disk, directory));
+                new SettlementFile(disk, directory),
+                new LogJournal(id, segments, guard, List.of()));
     }
 
     /**
      * Blocking: creates the files in the log's folder, which must exist. The loop may use the log meanwhile. The first flush
-     * makes the names durable, and no record is durable before that.
+     * makes the names durable.
+     *
+     * @param journaled true if the log may use the journal before that flush, and its {@code partition.metadata} is not synced
      */
-    public static void createFiles(SegmentLog log) throws IOException {
+    public static void createFiles(SegmentLog log, boolean journaled) throws IOException {
         Segment first = log.segments().active();
         first.createFile();
         try {
             log.segments().noteAll();
+            if (journaled) {
+                log.journal().create();
+            }
         } catch (IOException e) {
             first.leaveLog();
             throw e;

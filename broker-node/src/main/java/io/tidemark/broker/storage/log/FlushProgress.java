@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps the offset up to which a log is durable, and what the next flush must sync. One flush at a time. */
+/** Keeps the offset up to which the segments of a log are synced, and what the next flush must sync. One flush at a time. */
 final class FlushProgress {
     /** A log may bring back so many expired producers in any case: a snapshot costs a flush of the index. */
     private static final int FEW_PRODUCERS = 100;
@@ -72,15 +72,23 @@ final class FlushProgress {
     }
 
     /** See {@link SegmentLog#needsFlush}; {@code end} is the current one of the log. */
-    boolean due(LogSettings.Flush limits, long end, AbortedTransactions aborted) {
+    boolean due(LogSettings.Disk disk, long end, AbortedTransactions aborted) {
+        LogSettings.Flush limits = disk.flush();
         return !underWay
                 && (unsyncedBytes >= limits.bytes()
-                        || end - recoveryPoint >= limits.records()
+                        || !disk.synced() && end - recoveryPoint >= limits.records()
                         || aborted.needsStoring());
     }
 
+    /** True if a flush may begin, and so many bytes or a closed segment are not synced. */
+    boolean exceeds(long bytes) {
+        return !underWay
+                && (unsyncedBytes >= bytes || recoveryPoint < segments.active().base());
+    }
+
     /** See {@link SegmentLog#flushTask}; the offsets and the transactions are the current ones of the log. */
-    FlushTask take(long end, long logStart, LogTransactions transactions, LogSettings settings) {
+    FlushTask take(
+            long end, long logStart, LogTransactions transactions, LogSettings settings, FlushTask.SmallFiles files) {
         Check.that(!underWay, "one flush of a log at a time");
         underWay = true;
         long from = syncsFrom();
@@ -115,7 +123,7 @@ final class FlushProgress {
             snapshotDue = false;
         }
         long lastBase = settings.disk().synced() ? segments.active().base() : -1;
-        FlushTask task = new FlushTask(dirty, segments, directoryDirty, end, lastBase, part);
+        FlushTask task = new FlushTask(dirty, segments, files, directoryDirty, end, lastBase, part);
         directoryDirty = false;
         unsyncedBytes = 0;
         return task;

@@ -28,8 +28,15 @@ public final class FlushTask {
             long obsoleteSnapshotsFrom,
             long obsoleteSnapshotsTo) {}
 
+    /** Writes the small files that must be durable before the recovery point rises. */
+    interface SmallFiles {
+        /** Blocking. Returns true if the folder needs a sync that the task does not know of. */
+        boolean store() throws IOException;
+    }
+
     private final List<Segment> segments;
     private final SegmentList directory;
+    private final SmallFiles smallFiles;
     private final boolean syncDirectory;
     private final long end;
     /** The base offset of the last segment, if the log acknowledges only synced records; else -1. */
@@ -41,12 +48,14 @@ public final class FlushTask {
     FlushTask(
             List<Segment> segments,
             SegmentList directory,
+            SmallFiles smallFiles,
             boolean syncDirectory,
             long end,
             long lastBase,
             IndexPart indexPart) {
         this.segments = segments;
         this.directory = directory;
+        this.smallFiles = smallFiles;
         this.syncDirectory = syncDirectory;
         this.end = end;
         this.lastBase = lastBase;
@@ -60,7 +69,7 @@ public final class FlushTask {
         for (Segment segment : segments) {
             segment.sync();
         }
-        if (syncDirectory) {
+        if (smallFiles.store() || syncDirectory) {
             directory.syncDirectory();
         }
         // G3.14: the note needs a sync of its own, or it could survive a loss of power without the segment.
@@ -88,6 +97,10 @@ public final class FlushTask {
 
     boolean succeeded() {
         return succeeded;
+    }
+
+    boolean includesSegments() {
+        return !segments.isEmpty();
     }
 
     boolean includesIndex() {

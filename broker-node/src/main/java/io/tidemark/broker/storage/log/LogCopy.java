@@ -37,6 +37,9 @@ public final class LogCopy {
     private final Path folder;
     /** The {@link #version} of the log when the copy began. */
     private final List<Object> began;
+
+    /** The stamp of the copy; {@link StampNote#NONE} if the log does not use the journal. */
+    private final long stamp;
     /** The base offsets of the files of the copy; the last one is that of {@link #out} while that is open. */
     private final Deque<Long> bases = new ArrayDeque<>();
 
@@ -64,6 +67,7 @@ public final class LogCopy {
         this.disk = disk;
         this.folder = folder;
         this.began = version();
+        this.stamp = log.settings().disk().synced() ? log.journal().stampForCopy() : StampNote.NONE;
     }
 
     private List<Object> version() {
@@ -244,6 +248,9 @@ public final class LogCopy {
         if (segments.note.exists()) {
             files.put(segments.note.bases().fileName(), new byte[0]);
         }
+        if (stamp != StampNote.NONE) {
+            files.put(StampNote.KIND.nameOf(stamp), new byte[0]);
+        }
         log.cleaned().notes().forEach(note -> files.put(note, new byte[0]));
         return files;
     }
@@ -254,6 +261,7 @@ public final class LogCopy {
         segments.moves = segments.moves + 1;
         reader.moved();
         segments.all().forEach(Segment::moved);
+        log.moved(List.copyOf(smallFiles.keySet()));
     }
 
     /** Blocking: closes the open file of the copy. */

@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.IndexEntry;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
+import io.tidemark.broker.storage.journal.JournalContent;
 import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * before the first batch that is partial, has a wrong checksum or offset, or a smaller epoch than the batch before it
  * (B22). After an orderly stop it is not truncated if whole batches follow: the damaged offsets cannot be read then.
  * Index, epoch history and producer states are rebuilt if they are missing or do not match the log (B10). {@link
- * LostSegments} looks for missing files before anything is scanned.
+ * LostSegments} looks for missing files before anything is scanned, and {@link JournalReplay} continues the log afterwards.
  */
 public final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -41,6 +42,7 @@ public final class LogRecovery {
      * @param highWatermark from the checkpoint, 0 if it has none; {@code logStart} and {@code recoveryPoint} likewise
      * @param own false if the checkpoints may describe another log of this name
      * @param newCache true if the page cache cannot hold anything that the last run has written
+     * @param journal the entries that the last run has left
      */
     public record Known(
             boolean clean,
@@ -49,9 +51,10 @@ public final class LogRecovery {
             long logStart,
             long recoveryPoint,
             boolean own,
-            boolean newCache) {
+            boolean newCache,
+            JournalContent journal) {
         public Known(boolean clean, boolean sameBoot, long highWatermark, long logStart, long recoveryPoint) {
-            this(clean, sameBoot, highWatermark, logStart, recoveryPoint, true, false);
+            this(clean, sameBoot, highWatermark, logStart, recoveryPoint, true, false, JournalContent.NONE);
         }
 
         /** True if the files have everything that the last run has written, synced or not. */
@@ -60,7 +63,7 @@ public final class LogRecovery {
         }
 
         private Known withLostWrites() {
-            return new Known(clean, false, highWatermark, logStart, recoveryPoint, own, newCache);
+            return new Known(clean, false, highWatermark, logStart, recoveryPoint, own, newCache, journal);
         }
     }
 
@@ -75,6 +78,7 @@ public final class LogRecovery {
 
     private final SegmentList segments;
     private final LostSegments lost;
+    private final LogJournal journal;
 
     private Known known;
     private EpochHistory history = EpochHistory.EMPTY;
@@ -103,6 +107,7 @@ public final class LogRecovery {
         this.names = disk.list(directory);
         this.segments = SegmentList.recover(disk, directory, names);
         this.lost = new LostSegments(id, segments, index, settings, guard);
+        this.journal = new LogJournal(id, segments, guard, names);
     }
 
     /** Blocking: recovers the log in {@code directory}, which must exist. */
@@ -148,6 +153,8 @@ public final class LogRecovery {
         }
         if (!(known.clean() && adoptActive())) {
             scan();
+            new JournalReplay(id, segments, index, settings.index(), this::accept)
+                    .run(known.journal(), journal.stamp(), end);
             repairSealed();
         }
         if (!known.clean() && !known.sameBoot()) {
@@ -179,7 +186,13 @@ public final class LogRecovery {
             history = remote.epochsWith(history.truncateFromEnd(end)).truncateFromStart(logStart);
         }
         // Only a log that has never had a record may lack the file, see StoredEpochs.
-        boolean unwritten = absent && end == 0 && !cut && known.highWatermark() == 0 && known.recoveryPoint() == 0;
+        boolean unwritten = absent
+                && end == 0
+                && !cut
+                && known.highWatermark() == 0
+                && known.recoveryPoint() == 0
+                && known.journal().end(id, journal.stamp()) == 0
+                && known.journal().damage().isEmpty();
         EpochHistory certain = guesses.certainPart(history, end);
         if ((absent && !unwritten) || !certain.equals(stored)) {
             epochCheckpoint.write(certain);
@@ -188,7 +201,7 @@ public final class LogRecovery {
         long synced = known.clean()
                 ? end
                 : Math.min(end, Math.max(known.recoveryPoint(), segments.first().base()));
-        if (end < Math.max(known.highWatermark(), known.recoveryPoint())) {
+        if (end < Math.max(known.highWatermark(), known.recoveryPoint()) || !unwritten && end < journaledEnd()) {
             // Called before beforeCut, which lowers the checkpoints that prove the loss.
             guard.beforeLoss();
         }
@@ -213,7 +226,13 @@ public final class LogRecovery {
                 settings,
                 bounds,
                 completeness,
-                settled);
+                settled,
+                journal);
+        if (known.clean()) {
+            journal.ready(synced);
+        } else if (absent && journal.stamp() != StampNote.NONE) {
+            journal.markAsNew();
+        }
         if (logStart > end) {
             // Records up to logStart were deleted, and a crash took all records above it: no readable record is left.
             log.truncation().fullyAndStartAt(logStart);
@@ -225,11 +244,19 @@ public final class LogRecovery {
             // Consumers need the records for which others were removed, and all of those were committed.
             highWatermark = Math.max(highWatermark, log.cleaned().completeFrom());
         }
-        if (settings.disk().synced() && log.recoveryPoint() < log.logEndOffset()) {
-            // The replica counts the whole log as synced from its start on (B16).
+        if ((settings.disk().synced() || journaledEnd() > 0) && log.recoveryPoint() < log.logEndOffset()) {
+            // The replica counts the whole log as synced from its start on (B16), and the journal is about to be
+            // deleted.
             log.flushNow();
         }
         return new OpenedLog(log, highWatermark, cut);
+    }
+
+    /** Returns the end of the log's entries in the journal. Any entry of the partition may be one of a log that has lost its stamp. */
+    private long journaledEnd() {
+        return journal.stamp() == StampNote.NONE
+                ? known.journal().end(id)
+                : known.journal().end(id, journal.stamp());
     }
 
     /**

@@ -151,15 +151,7 @@ final class LogScan {
             if (!good.test(header)) {
                 return new Tail(position, "offset or epoch out of order at position " + position);
             }
-            if (segment.firstTimestamp < 0) {
-                segment.firstTimestamp = header.maxTimestamp();
-            }
-            segment.index.offer(
-                    header.baseOffset(),
-                    position,
-                    segment.maxTimestamp,
-                    settings.index().memoryBytes());
-            segment.maxTimestamp = Math.max(segment.maxTimestamp, header.newestRecordMs());
+            segment.indexBatch(header, position, settings.index().memoryBytes());
         }
         return new Tail(scanner.position(), scanner.damage());
     }

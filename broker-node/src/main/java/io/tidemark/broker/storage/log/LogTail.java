@@ -16,6 +16,7 @@ final class LogTail {
 
     private final List<ByteBuffer> staged = new ArrayList<>();
     private int stagedBytes;
+    private int stagedBatches;
     private long end;
     private long stagedEnd;
     /** The writes since a reader last copied bytes. */
@@ -38,6 +39,10 @@ final class LogTail {
 
     int stagedBytes() {
         return stagedBytes;
+    }
+
+    int stagedBatches() {
+        return stagedBatches;
     }
 
     boolean nothingStaged() {
@@ -63,15 +68,12 @@ final class LogTail {
             Check.that(header.baseOffset() == stagedEnd, "a staged batch starts at the end", header.baseOffset(), end);
             Check.that(header.leaderEpoch() == epoch, "a staged batch has the epoch", header.leaderEpoch(), epoch);
             int position = active.size + stagedBytes;
-            active.index.offer(header.baseOffset(), position, active.maxTimestamp, memoryIndexBytes);
+            active.indexBatch(header, position, memoryIndexBytes);
             active.index.appended(header.baseOffset(), position);
-            if (position == 0 || active.firstTimestamp < 0) {
-                active.firstTimestamp = header.maxTimestamp();
-            }
-            active.maxTimestamp = Math.max(active.maxTimestamp, header.newestRecordMs());
             transactions.append(header, EndMarker.of(header, batches, at));
             stagedEnd = header.nextOffset();
             stagedBytes += header.sizeInBytes();
+            stagedBatches++;
             at += header.sizeInBytes();
         }
         staged.add(batches.duplicate());
@@ -81,10 +83,11 @@ final class LogTail {
      * Writes all staged batches and returns their size in bytes. After an IOException this object must not be used.
      *
      * @param recent null if no copy is to be kept
+     * @param journaled true if the journal is likely to read this write
      */
-    int write(Segment active, RecentWrites recent) throws IOException {
+    int write(Segment active, RecentWrites recent, boolean journaled) throws IOException {
         RecentWrites.Kept kept =
-                recent != null && (active.copiedLately || active.newest != null && unread < MOST_UNREAD)
+                recent != null && (journaled || active.copiedLately || active.newest != null && unread < MOST_UNREAD)
                         ? recent.keep(staged, active.size, stagedBytes, active.newest)
                         : null;
         unread = active.copiedLately ? 0 : unread + 1;
@@ -97,6 +100,7 @@ final class LogTail {
         end = stagedEnd;
         staged.clear();
         stagedBytes = 0;
+        stagedBatches = 0;
         return written;
     }
 

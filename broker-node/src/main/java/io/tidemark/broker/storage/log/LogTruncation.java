@@ -4,7 +4,8 @@ import io.tidemark.model.Check;
 import java.io.IOException;
 
 /**
- * Truncates a log, or lets it start over, in an order that is safe at any crash: first the checkpoints, then the files
+ * Truncates a log, or lets it start over, in an order that is safe at any crash: first its entries in the journal and the
+ * checkpoints, then the files
  * ({@link FileTruncation}), and then the epochs and the producers. No batch may be staged, and no flush be under way.
  */
 public final class LogTruncation {
@@ -87,6 +88,7 @@ public final class LogTruncation {
     }
 
     private void perform(FileTruncation.Cut cut) throws IOException {
+        log.voidEntries();
         reader.truncated();
         lowerCheckpoints(cut.end());
         if (cut.last() != segments.active() && flushes.recoveryPoint() < cut.end()) {
@@ -99,6 +101,7 @@ public final class LogTruncation {
         }
         files.perform(cut, log.settings());
         tail.moveTo(cut.end());
+        log.journal().restartAt(flushes.recoveryPoint());
         flushes.snapshotAt(cut.last().base());
         epochs.cut(epochs.history().truncateFromEnd(cut.end()), cut.end());
         log.replayTransactions(log.transactions().highWatermark());
@@ -120,6 +123,7 @@ public final class LogTruncation {
         LogBase base = new LogBase(offset, given.epochs().truncateFromStart(start), given.producers());
         log.checkNothingStaged();
         Check.that(!flushes.underWay(), "a log is not truncated during a flush");
+        log.voidEntries();
         reader.truncated();
         guard.beforeRecords();
         // Below the first segment: a power loss can bring any deleted segment back, and recovery must then scan it.
@@ -128,6 +132,7 @@ public final class LogTruncation {
         tail.moveTo(offset);
         log.continueWith(base);
         flushes.restartAt(offset);
+        log.journal().restartAt(offset);
         epochs.cut(base.epochs(), 0);
         cleaned.cutAt(0);
         cleaned.completeness.reset(0);

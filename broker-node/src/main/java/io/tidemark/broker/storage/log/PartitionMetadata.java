@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.model.TopicId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -34,6 +35,18 @@ public final class PartitionMetadata {
     /** After a power loss the file is either complete or missing. Durable after the next sync of the directory. */
     public static void write(Disk disk, Path directory, TopicId id) throws IOException {
         disk.put(directory.resolve(NAME), content(id, ""));
+    }
+
+    /** Like {@link #write}, but a power loss may leave any part of the file until {@link #writeAgain} has returned. */
+    public static void writeUnsynced(Disk disk, Path directory, TopicId id) throws IOException {
+        try (Disk.File file = disk.create(directory.resolve(NAME))) {
+            file.write(new ByteBuffer[] {ByteBuffer.wrap(content(id, ""))}, 0);
+        }
+    }
+
+    /** Like {@link #write}, and keeps what the file says about the cold tier. */
+    public static void writeAgain(Disk disk, Path directory, TopicId id) throws IOException {
+        disk.put(directory.resolve(NAME), content(id, isTiered(disk, directory) ? "\n" + TIERED : ""));
     }
 
     static boolean isTiered(Disk disk, Path directory) throws IOException {

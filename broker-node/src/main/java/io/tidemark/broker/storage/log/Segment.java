@@ -187,6 +187,15 @@ public final class Segment {
         return new BatchScanner(file(), from, size, readAhead, checkedAbove, gaps);
     }
 
+    /** Adds the batch at this position to the memory index and to the timestamps. */
+    void indexBatch(BatchHeader header, int position, int memoryIndexBytes) {
+        index.offer(header.baseOffset(), position, maxTimestamp, memoryIndexBytes);
+        if (position == 0 || firstTimestamp < 0) {
+            firstTimestamp = header.maxTimestamp();
+        }
+        maxTimestamp = Math.max(maxTimestamp, header.newestRecordMs());
+    }
+
     boolean hasReaders() {
         return references.get() > 1;
     }

@@ -85,6 +85,7 @@ final class SegmentList {
                 directory,
                 names.stream()
                         .filter(name -> !name.equals(note)
+                                && !StampNote.KIND.isNote(name)
                                 && !Completeness.KIND.isNote(name)
                                 && !SettlementFile.KIND.isNote(name))
                         .toList());

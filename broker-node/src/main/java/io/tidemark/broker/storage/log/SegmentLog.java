@@ -10,19 +10,21 @@ import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The log of one partition: appends batches at the end, reads at any offset, and syncs. {@link LogRecovery} opens it.
  * The work is done by {@link LogTail}, {@link LogReader}, {@link FlushProgress} and {@link StoredEpochs}; this class
  * keeps the order in which they must act. Each other job has a part of its own: {@link #truncation}, {@link
- * #retention}, {@link #cleaned} for compaction, {@link #damage}, {@link #times} and {@link #origin}.
+ * #retention}, {@link #cleaned} for compaction, {@link #damage}, {@link #times}, {@link #origin} and {@link #journal}.
  *
  * <p>Called on the partition loop only, except for methods marked "Blocking" (see the package) and those that may be
  * called on any thread. There are no locks.
  *
  * <p>Offsets: {@code logStart <= localStart <= logEnd <= stagedEnd}. Bytes below logEnd have been written, bytes below
- * {@code recoveryPoint <= logEnd} have been synced. After an IOException the log must not be used any more.
+ * {@code durableEnd <= logEnd} survive a loss of power, and those below {@code recoveryPoint <= durableEnd} are synced in
+ * their segments. After an IOException the log must not be used any more.
  */
 public final class SegmentLog {
     /** Passed to {@link LogRetention} instead of the time: no segment is deleted for its age. */
@@ -42,11 +44,15 @@ public final class SegmentLog {
     private final CleanedLog cleaned;
     private final LogDamage damage;
     private final LogOrigin origin;
+    private final LogJournal journal;
     private LogSettings settings;
     private LogTransactions transactions;
     private volatile long logStart;
 
     private boolean broken;
+
+    /** True if the data directory is known to have done what must precede the first record of this folder. */
+    private boolean named;
 
     /** The log start offset, log end offset and recovery point that recovery found. */
     record Bounds(long logStart, long end, long recoveryPoint) {}
@@ -60,8 +66,11 @@ public final class SegmentLog {
             LogSettings settings,
             Bounds bounds,
             Completeness completeness,
-            SettlementFile settled) {
+            SettlementFile settled,
+            LogJournal journal) {
         this.id = id;
+        this.journal = journal;
+        this.named = !epochs.isAbsent();
         this.segments = segments;
         this.index = index;
         this.epochs = epochs;
@@ -122,12 +131,17 @@ public final class SegmentLog {
         return tail.stagedEnd();
     }
 
-    /**
-     * The offset below which everything is synced. With log.durability=fsync a replica acknowledges records up to here
-     * (B16). May be called on any thread.
-     */
+    /** The offset below which the segments are synced. May be called on any thread. */
     public long recoveryPoint() {
         return flushes.recoveryPoint();
+    }
+
+    /**
+     * The offset below which every record is synced, in its segment or in the journal. With log.durability=fsync a replica
+     * acknowledges records up to here (B16). May be called on any thread.
+     */
+    public long durableEnd() {
+        return Math.max(journal.journaled(), flushes.recoveryPoint());
     }
 
     /** The start offset of each leader epoch. {@link StoredEpochs} says when the file differs. */
@@ -172,6 +186,10 @@ public final class SegmentLog {
         return damage;
     }
 
+    public LogJournal journal() {
+        return journal;
+    }
+
     public LogOrigin origin() {
         return origin;
     }
@@ -214,6 +232,11 @@ public final class SegmentLog {
         return tail.stagedBytes();
     }
 
+    /** The number of batches that the next write will add. */
+    public int stagedBatches() {
+        return tail.stagedBatches();
+    }
+
     // ---------------------------------------------------------------------------------------------- append
 
     /**
@@ -226,6 +249,10 @@ public final class SegmentLog {
         Check.that(!hasUnstoredEpoch(), "an epoch is stored before its first batch (R5.24)");
         int latest = epochs.history().latestEpoch();
         Check.that(epoch == latest, "staged epoch is the latest epoch", epoch, latest);
+        if (epochs.hasAnnounced()) {
+            epochs.owe();
+            flushes.directoryChanged();
+        }
         tail.stage(
                 batches,
                 epoch,
@@ -236,19 +263,29 @@ public final class SegmentLog {
 
     /** Writes all staged batches with one gathering write and returns the new log end offset. */
     public long write() throws IOException {
-        return write(null);
+        return write(null, false);
     }
 
-    /** Like {@link #write()}, and keeps a copy in {@code recent} if readers are waiting for such writes. */
-    public long write(RecentWrites recent) throws IOException {
+    /**
+     * Like {@link #write()}, and keeps a copy in {@code recent} if readers are waiting for such writes.
+     *
+     * @param journaled true if the journal is likely to take this write
+     */
+    public long write(RecentWrites recent, boolean journaled) throws IOException {
         Check.that(!broken, "a log whose write failed is not written to");
         if (tail.nothingStaged()) {
             return tail.end();
         }
         broken = true;
-        int written = tail.write(segments.active(), recent);
+        long from = tail.end();
+        int written = tail.write(segments.active(), recent, journaled);
         broken = false;
         flushes.wrote(written);
+        if (journaled) {
+            journal.wrote(written, from, tail.end());
+        } else {
+            journal.forgetWaiting();
+        }
         return tail.end();
     }
 
@@ -280,6 +317,8 @@ public final class SegmentLog {
         if (old.size == 0) {
             return;
         }
+        // A start on the same boot scans only the active segment for epochs.
+        epochs.storeOwed();
         storeIndexOf(old);
         if (transactions.store(tail.end(), localStartOffset())) {
             index.deleteSnapshots(id, old.base() + 1, tail.end());
@@ -374,13 +413,27 @@ public final class SegmentLog {
 
     /** True if enough was written since the last flush to take a {@link #flushTask}. */
     public boolean needsFlush() {
-        return flushes.due(settings.disk().flush(), tail.end(), transactions.aborted());
+        return flushes.due(settings.disk(), tail.end(), transactions.aborted());
+    }
+
+    /** True if a log that uses the journal should be flushed: after a roll, or after so many bytes. */
+    public boolean needsCheckpoint(long bytes) {
+        return flushes.exceeds(bytes);
     }
 
     /** Returns a task that syncs everything written so far. One at a time; no batch may be staged. */
     public FlushTask flushTask() {
         checkNothingStaged();
-        return flushes.take(tail.end(), localStartOffset(), transactions, settings);
+        journal.forgetWaiting();
+        boolean stamped = settings.disk().synced() && flushes.recoveryPoint() < tail.end();
+        return flushes.take(tail.end(), localStartOffset(), transactions, settings, () -> storeSmallFiles(stamped));
+    }
+
+    /** Blocking. Returns true if the folder needs a sync that {@link FlushProgress} does not know of. */
+    private boolean storeSmallFiles(boolean stamped) throws IOException {
+        epochs.storeOwed();
+        boolean identified = journal.syncIdentity();
+        return stamped && journal.giveStamp() || identified;
     }
 
     /** Blocking: takes a {@link #flushTask}, runs it and completes it. */
@@ -393,14 +446,32 @@ public final class SegmentLog {
     /** Takes back a task, whether it has run or not. If it succeeded, {@link #recoveryPoint} rises. */
     public void completed(FlushTask task) throws IOException {
         flushes.completed(task, transactions.aborted());
+        if (task.succeeded() && task.includesSegments()) {
+            journal.flushed(task.end());
+        }
     }
 
     /**
      * Blocking: stores the history with a new epoch before the batches of that epoch are written (R5.24, R9.20).
-     * {@link #epochs} then returns it.
+     * {@link #epochs} then returns it. If the log {@link #defersEpochs}, this only prepares it for its first record.
      */
     public void persistEpochs(EpochHistory changed) throws IOException {
         guard.beforeRecords();
+        named = true;
+        if (defersEpochs()) {
+            epochs.announce(changed);
+            journal.listed(flushes.recoveryPoint());
+        } else {
+            storeEpochs(changed);
+        }
+    }
+
+    /** True if the next flush or roll stores a new epoch, so that none of its batches waits for that (J11). */
+    public boolean defersEpochs() {
+        return settings.disk().synced();
+    }
+
+    private void storeEpochs(EpochHistory changed) throws IOException {
         if (epochs.writeAhead(changed)) {
             // After a power loss, recovery scans only from the recovery point on and takes the epochs of older records
             // from this file. So the file must be durable before the recovery point rises.
@@ -423,7 +494,7 @@ public final class SegmentLog {
 
     /** True if {@link #persistEpochs} must come before the next batch. */
     public boolean hasUnstoredEpoch() {
-        return epochs.hasAnnounced();
+        return defersEpochs() ? !named : epochs.hasAnnounced();
     }
 
     /**
@@ -434,25 +505,44 @@ public final class SegmentLog {
         checkNothingStaged();
         Check.that(!flushes.underWay(), "a log is not closed during a flush");
         if (epochs.isOutdated()) {
-            persistEpochs(epochs.history());
+            guard.beforeRecords();
+            storeEpochs(epochs.history());
         }
-        if (flushes.recoveryPoint() < tail.end()) {
-            for (Segment segment : segments.from(flushes.syncsFrom())) {
-                segment.sync();
-            }
-        }
-        if (flushes.directoryDirty()) {
-            segments.syncDirectory();
-        }
+        // The next start takes a log with a stamp for ready, so an earlier run's truncation must be durable by then.
+        boolean unready = journal.stamp() != StampNote.NONE && !journal.isReady() && !unwritten();
+        syncFiles(unready || flushes.recoveryPoint() < tail.end());
         storeIndexOf(segments.active());
         transactions.store(tail.end(), localStartOffset());
         flushes.synced(tail.end());
+        journal.flushed(tail.end());
         broken = true;
         segments.close();
     }
 
+    private void syncFiles(boolean withSegments) throws IOException {
+        if (withSegments) {
+            for (Segment segment : segments.from(flushes.syncsFrom())) {
+                segment.sync();
+            }
+        }
+        if (storeSmallFiles(false) || flushes.directoryDirty()) {
+            segments.syncDirectory();
+        }
+    }
+
+    /**
+     * Blocking: syncs a log that takes no more writes, so that it needs no entry of the journal. It may have failed, or its
+     * folder may be about to get a name that no replay finds. May be called on any thread.
+     */
+    public synchronized void leaveJournal() throws IOException {
+        if (!segments.isEmpty() && journal.isUsed()) {
+            syncFiles(true);
+            journal.retire();
+        }
+    }
+
     /** Blocking: closes the files without syncing or storing anything; used after a failure and before deletion. */
-    public void abandon() throws IOException {
+    public synchronized void abandon() throws IOException {
         broken = true;
         segments.close();
     }
@@ -512,6 +602,21 @@ public final class SegmentLog {
 
     private LogTransactions transactionsOf(ProducerStates producers) {
         return new LogTransactions(id, index, cleaned::forgottenBelow, producers);
+    }
+
+    /** Blocking: voids the log's entries in the journal, before a truncation gives their offsets to other records (J7). */
+    void voidEntries() throws IOException {
+        if (journal.isUsed()) {
+            flushNow();
+            journal.flushed(flushes.recoveryPoint());
+            journal.changeStamp();
+        }
+    }
+
+    /** Called when the log uses its copy on another disk, which has these small files. */
+    void moved(List<String> names) {
+        named = !epochs.isAbsent() && tail.end() > 0;
+        journal.moved(names, flushes.recoveryPoint());
     }
 
     RemoteBase remoteBase() {

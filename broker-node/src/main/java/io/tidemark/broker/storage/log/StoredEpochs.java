@@ -12,6 +12,9 @@ import java.util.List;
  * <p>A new log has no such file. Its name is durable before the first batch is written, and it is never deleted. So an
  * empty log without the file has never had a record, even after a loss of power (R5.24).
  *
+ * <p>A log that acknowledges only durable records <em>owes</em> a new epoch to the file until its next flush or roll. A
+ * recovery finds such an epoch in the batches, because it scans all that were written since (J11).
+ *
  * <p>The file has only the epochs behind the last guess. So each start rebuilds the history, and finds the guesses
  * again, until a repair has replaced them (G3.15).
  */
@@ -24,6 +27,12 @@ final class StoredEpochs {
     private boolean announced;
     /** True until the file is written for the first time. */
     private boolean absent;
+
+    /** The newest history that was owed to the file; null if there was none. */
+    private volatile EpochHistory owed;
+
+    /** The last value of {@link #owed} that the file has, or has replaced. Guarded by this. */
+    private EpochHistory paid;
 
     /**
      * @param history as recovery has found it
@@ -59,7 +68,7 @@ final class StoredEpochs {
      * See {@link SegmentLog#persistEpochs}. Returns true if the file was replaced; the directory must then be synced to
      * make it durable.
      */
-    boolean writeAhead(EpochHistory given) throws IOException {
+    synchronized boolean writeAhead(EpochHistory given) throws IOException {
         // A repair may have ended since the replica derived that history.
         EpochHistory changed = guesses.correct(given);
         if (!dirty && !announced && changed.equals(history)) {
@@ -79,7 +88,7 @@ final class StoredEpochs {
      *
      * @param keptTo the log has kept its batches below this offset
      */
-    void cut(EpochHistory shorter, long keptTo) throws IOException {
+    synchronized void cut(EpochHistory shorter, long keptTo) throws IOException {
         guesses = guesses.below(keptTo);
         if (absent && shorter.isEmpty()) {
             history = shorter;
@@ -95,7 +104,25 @@ final class StoredEpochs {
         return guesses.certainPart(whole, Long.MAX_VALUE);
     }
 
+    /** Takes the announced epoch for stored, although {@link #storeOwed} is still to come. */
+    void owe() {
+        owed = certainPart(history);
+        absent = false;
+        announced = false;
+    }
+
+    /** Blocking: writes the file if it lacks an epoch that has batches. A flush and a roll may call this at the same time. */
+    synchronized void storeOwed() throws IOException {
+        EpochHistory due = owed;
+        if (due != null && !due.equals(paid)) {
+            checkpoint.writeAhead(due);
+            paid = due;
+        }
+    }
+
     private void wrote(EpochHistory written) {
+        owed = null;
+        paid = null;
         history = written;
         absent = false;
         dirty = false;

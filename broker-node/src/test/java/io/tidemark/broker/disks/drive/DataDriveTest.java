@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.disk.DescriptorShortage;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.io.OpenFiles;
+import io.tidemark.broker.storage.journal.JournalSettings;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.config.DiskConfig;
 import java.io.IOException;
@@ -55,6 +56,7 @@ class DataDriveTest {
                 1,
                 config,
                 LogSettings.DEFAULTS,
+                JournalSettings.of(0, 0),
                 0,
                 null,
                 null,
@@ -66,7 +68,7 @@ class DataDriveTest {
                 why -> {});
         LogDirectory.Workers workers =
                 new LogDirectory.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run);
-        return new SeveralDrives(ports, path -> new DataDrive.Pools(workers, mayHang -> {}))
+        return new SeveralDrives(ports, path -> new DataDrive.Pools(workers, null, mayHang -> {}))
                 .all()
                 .get(0);
     }

@@ -101,7 +101,8 @@ class RollCostTest {
                 settings,
                 new SegmentLog.Bounds(0, 0, 0),
                 new Completeness(disk, DIRECTORY, List.of(), 0),
-                new SettlementFile(disk, DIRECTORY, List.of(), 0));
+                new SettlementFile(disk, DIRECTORY, List.of(), 0),
+                new LogJournal(LogRig.ID, segments, (recoveryPoint, end) -> {}, List.of()));
         log.persistEpochs(EpochHistory.of(0, 0));
     }
 

@@ -27,6 +27,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A disk in memory that can lose power. Files then keep what was synced and any part of the rest, possibly with holes.
+ * An overwrite tears by blocks: each has its old bytes, its new ones, or neither.
  * New and deleted names survive at random unless their directory was synced. The death of a process alone loses
  * nothing.
  *
@@ -126,6 +127,9 @@ public final class SimDisk implements Disk {
         /** The device has old bytes of the file up to here: the size at the last sync, or a cut since. */
         int oldSize;
 
+        /** The synced bytes that were written again since. */
+        final BitSet overwritten = new BitSet();
+
         void checkReadable(Path path, int from, int to) throws IOException {
             if (from < unreadableTo && to > unreadableFrom) {
                 throw new UnreadableException(path, new IOException("input/output error"));
@@ -139,6 +143,7 @@ public final class SimDisk implements Disk {
             }
             source.get(content, at, count);
             size = Math.max(size, at + count);
+            overwritten.set(Math.min(at, oldSize), Math.min(at + count, oldSize));
             untouched = Math.min(untouched, unwritten.get(at / BLOCK) ? at / BLOCK * BLOCK : at);
             if (count > 0) {
                 unwritten.clear(at / BLOCK, blocks(at + count));
@@ -152,6 +157,7 @@ public final class SimDisk implements Disk {
             rotten = rotten < size ? rotten : -1;
             untouched = Math.min(untouched, size);
             oldSize = Math.min(oldSize, size);
+            overwritten.clear(size, Math.max(size, overwritten.length()));
             unwritten.clear(blocks(size), Math.max(blocks(size), unwritten.length()));
         }
 
@@ -163,13 +169,29 @@ public final class SimDisk implements Disk {
             syncedSize = size;
             oldSize = size;
             untouched = size;
+            overwritten.clear();
+        }
+
+        /** @param garbles false if each block keeps its old bytes or gets its new ones */
+        void tear(Random random, boolean garbles) {
+            for (int from = overwritten.nextSetBit(0); from >= 0; ) {
+                int to = Math.min(overwritten.nextClearBit(from), (from / BLOCK + 1) * BLOCK);
+                int fate = random.nextInt(garbles ? 5 : 4);
+                if (fate == 0) {
+                    System.arraycopy(synced, from, content, from, to - from);
+                } else if (fate == 4) {
+                    Arrays.fill(content, from, to, (byte) 0x5A);
+                }
+                from = overwritten.nextSetBit(to);
+            }
         }
 
         /** Leaves a run of the dirty blocks unwritten. */
         void failSync(Random random) {
             if (untouched < size) {
-                int first = untouched / BLOCK + random.nextInt(blocks(size) - untouched / BLOCK);
-                unwritten.set(first, first + 1 + random.nextInt(blocks(size) - first));
+                int dirtyTo = size == oldSize && !overwritten.isEmpty() ? overwritten.length() : size;
+                int first = untouched / BLOCK + random.nextInt(blocks(dirtyTo) - untouched / BLOCK);
+                unwritten.set(first, first + 1 + random.nextInt(blocks(dirtyTo) - first));
                 // A sector that was written before stays readable.
                 unwrittenUnreadable =
                         random.nextBoolean() && unwritten.nextSetBit(0) * BLOCK / SECTOR * SECTOR >= oldSize;
@@ -341,7 +363,7 @@ public final class SimDisk implements Disk {
             }
         }
         newDirectories.clear();
-        live.values().forEach(this::losePower);
+        live.forEach(this::losePower);
     }
 
     /** True if a sync has failed since the last call. */
@@ -364,12 +386,15 @@ public final class SimDisk implements Disk {
                 .anyMatch(node -> !Arrays.equals(node.content, node.onDevice()));
     }
 
-    private void losePower(Node node) {
+    private void losePower(Path path, Node node) {
         node.evict();
         boolean grownOnly = node.untouched == node.syncedSize;
         if (!grownOnly) {
             if (random.nextBoolean()) {
                 node.backToSynced();
+            } else if (node.oldSize == node.syncedSize) {
+                // A recovery writes only those bytes of a segment again that it has read there.
+                node.tear(random, !path.toString().endsWith(Segment.SUFFIX));
             }
         } else if (node.size > node.syncedSize) {
             // A file system that has not written the new size either returns exactly what was synced.

@@ -1,0 +1,181 @@
+package io.tidemark.broker.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.DirectoryFormat;
+import io.tidemark.broker.storage.journal.JournalContent;
+import io.tidemark.broker.storage.log.OpenedLog;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.log.StampNote;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.node.DirectoryIdentity;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Checks that one machine's logs come back from a crash with all that was durable: J1 to J3, J7, J8 and J10. */
+final class JournalChecks {
+    /**
+     * The durable part of a log at a crash.
+     *
+     * @param written the log end offset at that moment
+     */
+    private record Promise(Path root, long end, int lastEpoch, long written) {}
+
+    private record Place(Path root, long stamp) {}
+
+    private final Machine machine;
+    private final Map<PartitionId, Promise> promises = new HashMap<>();
+    private final Map<PartitionId, Place> places = new HashMap<>();
+
+    /** True once the machine has lost or damaged something that was synced, other than its journal. */
+    private boolean harmed;
+
+    private boolean journalHarmed;
+
+    JournalChecks(Machine machine) {
+        this.machine = machine;
+    }
+
+    void harmed() {
+        harmed = true;
+    }
+
+    /** Notes what the running process may have acknowledged. */
+    void beforeCrash(Process process) {
+        for (PartitionHost host : process.hosts()) {
+            SegmentLog log = host.log();
+            // A paused log may be in the middle of a truncation or a move.
+            if (log == null
+                    || host.paused()
+                    || host.failed()
+                    || !log.settings().disk().synced()) {
+                continue;
+            }
+            Path root = host.directory().path();
+            long end = log.durableEnd();
+            if (host.replica().logEnd() > end
+                    && machine.sim().profile().log().disk().synced()) {
+                breach("J3", host.name() + " counts up to " + host.replica().logEnd() + ", durable is " + end);
+            }
+            if (end > log.recoveryPoint() && !DirectoryIdentity.hasJournal(identity(root))) {
+                breach(
+                        "J10",
+                        host.name() + " needs the journal, but the format is " + new String(identity(root), UTF_8));
+            }
+            promises.put(host.id(), new Promise(root, end, log.epochs().epochAt(end - 1), log.logEndOffset()));
+            if (end > log.recoveryPoint()) {
+                machine.sim().checks().care.seen.add("a crash meets records that only the journal has synced");
+            }
+        }
+    }
+
+    /** J7: a log that has moved to another disk has another stamp. */
+    void afterTurn(PartitionHost host) {
+        Place now = new Place(host.directory().path(), host.log().journal().stamp());
+        Place before = places.put(host.id(), now);
+        if (before != null
+                && !before.root.equals(now.root)
+                && before.stamp == now.stamp
+                && now.stamp != StampNote.NONE) {
+            breach("J7", host.name() + " has kept its stamp in the move from " + before.root + " to " + now.root);
+        }
+    }
+
+    private byte[] identity(Path root) {
+        ByteBuffer content = machine.file(root.resolve(DirectoryIdentity.FILE));
+        return UTF_8.decode(content).toString().getBytes(UTF_8);
+    }
+
+    /** Called when all logs of a directory are recovered, and its doubts are stored. */
+    void recovered(DataDirectory files, Path root, List<OpenedLog> logs) {
+        List<QuorumCommand.LogRef> doubted = files.state().doubted();
+        boolean synced = machine.sim().profile().log().disk().synced();
+        // The checkpoints of a move's target name the log before it arrives, so another disk may miss it for no reason.
+        if (synced
+                && !isHarmed()
+                && !journalHarmed
+                && !doubted.isEmpty()
+                && !machine.sim().hasDisks()) {
+            breach("J2", "doubts " + doubted + ", although it has lost nothing that was synced");
+        }
+        for (int i = 0; i < logs.size(); i++) {
+            DataDirectory.FoundLog found = files.logs().get(i);
+            Promise promise = promises.remove(found.id());
+            boolean doubts = doubted.contains(
+                    new QuorumCommand.LogRef(found.name().topic(), found.name().partition()));
+            if (doubts && synced && !isHarmed() && !journalHarmed && promise != null) {
+                breach("J2", "doubts " + found.name() + ", although it has lost nothing that was synced");
+            }
+            if (promise != null && promise.root.equals(root) && !isHarmed() && !(journalHarmed && doubts)) {
+                check(found, promise, logs.get(i).log());
+            }
+        }
+        promises.values().removeIf(promise -> promise.root.equals(root));
+    }
+
+    private void check(DataDirectory.FoundLog found, Promise promise, SegmentLog log) {
+        String state = found.name() + " ends at " + log.logEndOffset() + " with " + log.epochs() + " after " + promise;
+        if (log.logEndOffset() < promise.end) {
+            breach(journalHarmed ? "J8" : "J1", state);
+        } else if (log.logEndOffset() > Math.max(promise.written, log.logStartOffset())
+                || promise.end > log.localStartOffset() && log.epochs().epochAt(promise.end - 1) != promise.lastEpoch) {
+            breach("J7", state);
+        }
+    }
+
+    private boolean isHarmed() {
+        return harmed || !machine.decayed.isEmpty();
+    }
+
+    private void breach(String check, String what) {
+        machine.sim().checks().breached(new Violation(check, "broker " + machine.id() + ": " + what));
+    }
+
+    static boolean hasEntries(Volume volume) {
+        try (JournalContent content = new DirectoryFormat(volume.disk, volume.root).readJournal()) {
+            return content.bytes() > 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Loses a file of the journal of a stopped machine, or flips a bit in a frame that is not the last. */
+    void damage(Volume volume, Chance choice) {
+        Path folder = volume.root.resolve("journal");
+        List<Runnable> flips = flipsOfEarlierFrames(volume, folder);
+        if (flips.isEmpty() || choice.oneIn(2)) {
+            volume.disk.lose(choice.oneIn(4) ? folder : folder.resolve(choice.of(machine.names(folder))));
+        } else {
+            choice.of(flips).run();
+        }
+        journalHarmed = true;
+    }
+
+    /** The last two frames are left out: the last may be torn, and damage to the one before it then passes for the end. */
+    private List<Runnable> flipsOfEarlierFrames(Volume volume, Path folder) {
+        long id = machine.file(folder.resolve("state")).getLong(8);
+        TreeMap<Long, Runnable> frames = new TreeMap<>();
+        for (String name : machine.names(folder)) {
+            Path path = folder.resolve(name);
+            ByteBuffer file = machine.file(path);
+            for (int at = 0; at + SimJournal.BLOCK <= file.limit(); at += SimJournal.BLOCK) {
+                int checksumAt = at + 8;
+                if (file.getLong(at) == id) {
+                    frames.put(file.getLong(at + 16), () -> volume.disk.flip(path, checksumAt));
+                }
+            }
+        }
+        List<Runnable> flips = new ArrayList<>(frames.values());
+        return flips.subList(Math.max(0, flips.size() - 8), Math.max(0, flips.size() - 2));
+    }
+}
