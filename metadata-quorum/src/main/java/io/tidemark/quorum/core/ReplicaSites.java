@@ -4,6 +4,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskChoice;
+import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.ReplicaReport;
@@ -115,8 +116,16 @@ final class ReplicaSites {
             return judge(id, Site.in(longest(holders, id)), false);
         }
         return after.isOnline(old.directory())
-                ? judge(id, Site.in(old.directory()), !old.moving())
+                ? judge(id, Site.in(old.directory()), !old.moving() || isUnknownTo(old.target(), id))
                 : judge(id, choice.next("", full), false);
+    }
+
+    /**
+     * True if that directory misses no such log. If neither end of a move does, the log has never had a record, and a loss of
+     * power has only undone the creation of its folder.
+     */
+    private boolean isUnknownTo(String directory, PartitionId id) {
+        return after.isOnline(directory) && opened.get(directory).intact(id, Floor.NONE);
     }
 
     private String longest(List<String> holders, PartitionId id) {

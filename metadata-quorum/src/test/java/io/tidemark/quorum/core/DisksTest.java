@@ -47,7 +47,7 @@ class DisksTest {
         c.createTopic("t", List.of(List.of(1, 2)), Map.of("min.insync.replicas", "2"));
     }
 
-    /** A disk is a letter, with + if it has the log, - if it is offline, and ! if it is cordoned. Earlier ones have more room. */
+    /** A disk is a letter, with + if it has the log, ? if it misses the log, - if it is offline, and ! if it is cordoned. Earlier ones have more room. */
     private List<DiskReport> disks(String words) {
         return Stream.of(words.split(" "))
                 .map(word -> new DiskReport(
@@ -61,7 +61,10 @@ class DisksTest {
                                 ""),
                         c.epoch(1),
                         true,
-                        QuorumCommand.DirectoryState.UNKNOWN,
+                        word.contains("?")
+                                ? new QuorumCommand.DirectoryState(
+                                        c.epoch(1), List.of(new QuorumCommand.LogRef("t", 0)), List.of())
+                                : QuorumCommand.DirectoryState.UNKNOWN,
                         word.contains("+")
                                 ? List.of(new ReplicaReport(1, c.partition(), 0, 10, EpochHistory.of(0, 0)))
                                 : List.<ReplicaReport>of()))
@@ -101,11 +104,24 @@ class DisksTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', a+ b c, true, a", "'', a+ b+ c, true, a", "'', a b+ c, true, b doubted", "'', b+ c, false, a offline",
-                "'', b+ c, true, b doubted", "'', b c, true, b lost", "'', c, true, c lost", "'', a+, true, a",
-        "b, a+ b c, true, a>b", "b, a b+ c, true, b", "b, a+ c, false, a", "b, b+ c, false, b",
-                "b, a c+, false, a>b offline", "b, b c, false, a>b offline", "b, a+ b+ c, true, a doubted",
-                "b, a b c, true, a>b lost"
+        "'', a+ b c, true, a",
+        "'', a+ b+ c, true, a",
+        "'', a b+ c, true, b doubted",
+        "'', b+ c, false, a offline",
+        "'', b+ c, true, b doubted",
+        "'', b c, true, b lost",
+        "'', c, true, c lost",
+        "'', a+, true, a",
+        "b, a+ b c, true, a>b",
+        "b, a b+ c, true, b",
+        "b, a+ c, false, a",
+        "b, b+ c, false, b",
+        "b, a c+, false, a>b offline",
+        "b, b c, false, a>b offline",
+        "b, a+ b+ c, true, a doubted",
+        "b, a b c, true, a>b",
+        "b, a? b c, true, a>b lost",
+        "b, a b? c, true, a>b lost"
     })
     void registrationFindsTheLogThatCounts(String target, String disks, boolean complete, String expected) {
         report("a b c", new Site("a", target, 0));
