@@ -13,6 +13,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +45,20 @@ class TidemarkClusterTest {
             return producer.send(new ProducerRecord<>(topic, 1, null, "v"))
                     .get()
                     .offset();
+        }
+    }
+
+    @Test
+    void writesDoNotWaitForTheDisk() throws Exception {
+        ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+        try (Admin admin = Admin.create(client())) {
+            assertThat(admin.describeConfigs(List.of(broker))
+                            .values()
+                            .get(broker)
+                            .get()
+                            .get("log.durability")
+                            .value())
+                    .isEqualTo("replicated");
         }
     }
 

@@ -276,9 +276,9 @@ public final class Keys {
                         .dynamic()
                         .topics("index.interval.bytes")
                         .says("Bytes of log between two entries of a segment's index."),
-                choice("log.durability", LogConfig.Durability.REPLICATED)
-                        .says("What an acknowledged record has reached on each replica that counts: the page cache"
-                                + " (replicated) or the disk (fsync)."),
+                choice("log.durability", LogConfig.Durability.FSYNC)
+                        .says("What an acknowledged record has reached on each replica that counts: the disk (fsync)"
+                                + " or only the page cache (replicated)."),
                 number("log.journal.bytes", 1L << 30, 0, MAX_LONG)
                         .says("Most bytes of the journal of each data directory, through which its logs share their"
                                 + " syncs. It takes at most 5 % of the disk; with 0, each log syncs its own segment."),

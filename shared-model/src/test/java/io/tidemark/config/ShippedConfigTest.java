@@ -85,7 +85,7 @@ class ShippedConfigTest {
                         -1,
                         4_096,
                         1_048_588,
-                        LogConfig.Durability.REPLICATED,
+                        LogConfig.Durability.FSYNC,
                         5_000,
                         64 << 20,
                         Long.MAX_VALUE,

@@ -72,6 +72,8 @@ final class Layout implements AutoCloseable {
                 "0",
                 "broker.warm.up.max.ms",
                 "0",
+                "log.durability",
+                "replicated",
                 "num.network.threads",
                 "1",
                 "auto.leader.rebalance.enable",
