@@ -42,6 +42,12 @@ final class DiskRules {
 
     private static final long SLOW_RATE = 20L << 20;
 
+    private static final String FASTER_SYNCS = "Use a faster disk, such as an SSD, and let nothing else use it.";
+    private static final String MORE_THROUGHPUT = "Use a faster disk, or raise its limit of throughput.";
+    private static final String FALLS_BEHIND =
+            "Under more load than that, this broker's replicas fall out of their ISRs and catch up slowly.";
+    private static final String ITS_PRICE = ", but can lose acknowledged records if all replicas lose power.";
+
     private DiskRules() {}
 
     private record Disk(NodeProfile node, Volume volume) {
@@ -143,20 +149,34 @@ final class DiskRules {
                 + (times.writeRate() < 0 ? "" : " It writes " + bytes(times.writeRate()) + "/s")
                 + (times.readRate() < 0 ? "" : " and reads " + bytes(times.readRate()) + "/s")
                 + (times.writeRate() < 0 ? "" : ".");
-        if (times.syncMs() > SLOW_SYNC_MS) {
-            return WARNING.of(
-                    "disk-speed",
-                    disk.name(),
-                    measured,
-                    consequenceOfSlowSyncs(disk),
-                    "Use a faster disk, such as an SSD, and let nothing else use it.");
+        if (!disk.volume.ofController() && disk.node.broker().syncsBeforeAck()) {
+            return speedWithFsync(disk, times, measured);
+        } else if (times.syncMs() > SLOW_SYNC_MS) {
+            return WARNING.of("disk-speed", disk.name(), measured, consequenceOfSlowSyncs(disk), FASTER_SYNCS);
         } else if (!disk.volume.ofController() && (isSlow(times.writeRate()) || isSlow(times.readRate()))) {
+            return WARNING.of("disk-speed", disk.name(), measured, FALLS_BEHIND, MORE_THROUGHPUT);
+        }
+        return Finding.ok("disk-speed", disk.name(), measured);
+    }
+
+    private static Finding speedWithFsync(Disk disk, DiskTimes times, String trial) {
+        FsyncEstimate estimate = new FsyncEstimate(times);
+        String measured = trial + " " + estimate.inWords();
+        if (estimate.syncsSlowly()) {
             return WARNING.of(
                     "disk-speed",
                     disk.name(),
                     measured,
-                    "Under more load than that, this broker's replicas fall out of their ISRs and catch up slowly.",
-                    "Use a faster disk, or raise its limit of throughput.");
+                    "With log.durability=fsync, each write, offset commit and step of a transaction waits that long.",
+                    FASTER_SYNCS + " Or set log.durability=replicated, which waits for no sync" + ITS_PRICE);
+        } else if (isSlow(estimate.rate()) || isSlow(times.readRate())) {
+            String optOut = " Or set log.durability=replicated, which writes each record once" + ITS_PRICE;
+            return WARNING.of(
+                    "disk-speed",
+                    disk.name(),
+                    measured,
+                    FALLS_BEHIND,
+                    MORE_THROUGHPUT + (isSlow(estimate.rate()) ? optOut : ""));
         }
         return Finding.ok("disk-speed", disk.name(), measured);
     }
@@ -169,9 +189,7 @@ final class DiskRules {
         if (disk.volume.ofController()) {
             return "Each election and each change of an ISR waits for such a sync, so failovers take longer.";
         }
-        return disk.node.broker().syncsBeforeAck()
-                ? "With log.durability=fsync each acknowledgement waits for such a sync."
-                : "A new leader's first write waits for such a sync, and so does each write to a topic with flush.messages.";
+        return "A new leader's first write waits for such a sync, and so does each write to a topic with flush.messages.";
     }
 
     private static List<Finding> sharing(String device, List<Disk> disks) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each defect that is planted in a sound cluster causes its finding and no other. */
@@ -31,6 +32,10 @@ class RulesTest {
     private static void times(SoundCluster cluster, int id, double syncMs, long rate, String problem) {
         String path = cluster.survey.nodes().get(id).disks().get(0).path();
         cluster.survey.diskTimes().put(id, List.of(new DiskTimes(path, syncMs, syncMs, rate, rate, problem)));
+    }
+
+    private static SoundCluster replicated(SoundCluster cluster) {
+        return cluster.set(3, "/broker/syncsBeforeAck", false);
     }
 
     static Stream<Arguments> disks() {
@@ -58,6 +63,16 @@ class RulesTest {
                         c -> c.set(101, "/disks/0/usableBytes", 9 * GIB)),
                 planted("warning disk-speed controller 102", "faster disk", c -> times(c, 102, 120, 300 << 20, "")),
                 planted("warning disk-speed broker 3", "throughput", c -> times(c, 3, 1, 5 << 20, "")),
+                planted(
+                        "warning disk-speed broker 3",
+                        "replicated, which waits for no sync",
+                        c -> times(c, 3, 10, 300 << 20, "")),
+                planted(
+                        "warning disk-speed broker 3",
+                        "replicated, which writes each record once",
+                        c -> times(c, 3, 1, 30 << 20, "")),
+                planted("warning disk-speed broker 3", "SSD", c -> times(replicated(c), 3, 120, 300 << 20, "")),
+                planted("warning disk-speed broker 3", "throughput", c -> times(replicated(c), 3, 1, 5 << 20, "")),
                 planted("danger disk-speed broker 3", "dmesg", c -> times(c, 3, 0, -1, "Input/output error")),
                 planted(
                         "warning controller-device controller 101",
@@ -216,6 +231,25 @@ class RulesTest {
                 });
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0.2 | 400 | 0.6 ms for such disks, and this one takes 200.0 MiB/s of records, or 400.0 MiB/s in few partitions with large batches.
+            1   | 120 | 1.7 ms for such disks, and this one takes 60.0 MiB/s of records, or 120.0 MiB/s in few partitions with large batches.
+            10  | 120 | 17 ms for such disks, and this one takes 60.0 MiB/s of records.
+            1   | -1  | 1.7 ms for such disks.
+            """)
+    void diskOfABrokerWithFsyncGetsAnEstimate(double syncMs, long mibPerSecond, String estimate) {
+        SoundCluster cluster = replicated(new SoundCluster());
+        times(cluster, 1, syncMs, Math.max(-1, mibPerSecond << 20), "");
+        List<Finding> estimated = cluster.findings().stream()
+                .filter(finding -> finding.measured().contains("As an estimate"))
+                .toList();
+        assertThat(estimated)
+                .extracting(Finding::subject)
+                .containsExactly("broker 1, /sdb/data", "broker 2, /sdb/data");
+        assertThat(estimated.getFirst().measured()).endsWith("an acknowledgement waits " + estimate);
+    }
+
     @Test
     void oneWeaknessOfATopicHidesNoOther() {
         SoundCluster cluster =
@@ -264,6 +298,7 @@ class RulesTest {
                 sound(
                         "a clock that was read over a slow connection",
                         c -> c.survey.clocks().put(2, new Survey.Clock(1_500, 1_400))),
+                sound("a modest disk under log.durability=replicated", c -> times(replicated(c), 3, 10, 30 << 20, "")),
                 sound("a disk whose speed is unknown", c -> times(c, 1, 1, -1, "")),
                 sound(
                         "machines that do not tell their identity",

@@ -48,7 +48,7 @@ final class SoundCluster {
             Map<String, Integer> factors = new TreeMap<>();
             DefaultReplicas.KEYS_OF_INTERNAL.keySet().forEach(topic -> factors.put(topic, 3));
             NodeProfile.Broker broker = new NodeProfile.Broker(
-                    "h" + n + ":9091", Map.of("CLIENTS", "h" + n + ":9092"), 100, false, 7 * DAY_MS, -1, factors, "");
+                    "h" + n + ":9091", Map.of("CLIENTS", "h" + n + ":9092"), 100, true, 7 * DAY_MS, -1, factors, "");
             add(n, n, "sdb", broker, null);
             add(100 + n, n, "sda", null, new NodeProfile.Controller("h" + n + ":9093", 300, 2_500, 3, 2));
             survey.dataBytes().put(n, 10 * GIB);
