@@ -3,7 +3,7 @@
 #
 # usage: scripts/dev/bench.sh [--only NAME,...] [--quick] [--rounds N] [--target TARGET,...]
 #                         [--tidemark-only NAME,...] [--memory N] [--gb N] [--seconds N] [--warm-up N]
-#                         [--loops N] [--java DIR] [--json FILE] [--data DIR] [--keep]
+#                         [--measure N] [--at-most N] [--disk DISK] [--loops N] [--java DIR] [--json FILE] [--data DIR] [--keep]
 #        scripts/dev/bench.sh --against COMMIT|--against-loops N|--against-java DIR|--against-set KEY=VALUE [--help]
 #        scripts/dev/bench.sh --self-check
 #
@@ -15,16 +15,18 @@
 # With an option that begins with --against, it compares two clusters of Tidemark instead, closely enough to show a gain
 # of 5 %. That mode has works and options of its own, which "--against itself --help" lists.
 #
-# Works; those from fresh to wide share a cluster, in this order:
+# Works; those from fresh to everyday-wide share a cluster, in this order:
 #   start       format and cold start of six processes until the first acked write
 #   fresh       latency on nodes that have just started
-#   throughput  acks=all, RF 3, 6 partitions: 1000 B, then 100 B; CPU seconds of all six servers per GB acked
+#   throughput  acks=all, RF 3, 6 partitions, 1000 B; CPU seconds of all six servers per GB acked
+#   throughput-100  the same with 100 B
 #   latency     1,000 records a second, linger 0: p50, p99, p99.9
 #   consume     one consumer by assignment, warm; CPU of the brokers     (needs throughput)
 #   memory      resident, after the works above
 #   everyday everyday-zstd everyday-lz4   a producer with Kafka's defaults, JSON of 330 B, 48 partitions: CPU per GB
 #   steady      5,000 such records a second, which three groups read: CPU
 #   wide        throughput with 600 partitions
+#   everyday-wide  everyday on those 600 partitions; both count the syncs of a broker, if gcc is installed
 #   kill pause term   kill -9, SIGSTOP, SIGTERM of a partition's leader: longest time without an ack; lost, duplicated
 #   controller  kill -9 of the active controller: longest time without a new topic
 #   partitions  1,000 partitions, RF 3, until each acked a write
@@ -65,12 +67,18 @@
 #   quotas      Tidemark only: tls with quotas that are never reached, beside tls   (needs tls)
 #   calm tls-calm   Tidemark only, once: ten minutes at full speed, plain and secured; how often an ISR shrinks and a
 #               leader changes. Retention keeps the data below 40 GB
+#   disk        the limit of the real disk, which all servers share: three writers that sync (no cluster)
 #   bare        the limit: the same bytes through plain sockets and files (no cluster)
 #
-#   --target TARGET,...  tidemark, kafka, kafka-equal (default: both, which is tidemark,kafka). kafka has Kafka's defaults:
-#                  a broker is fenced after 9 s, the heap is set aside at the start (-Xms), G1 collects it.
-#                  kafka-equal has the session of Tidemark's brokers (2.5 s) and the memory options of its nodes, and is
-#                  shown in columns of its own
+#   --target TARGET,...  tidemark, kafka, kafka-equal, kafka-sync, tidemark-replicated (default: both, which is
+#                  tidemark,kafka). kafka has Kafka's defaults: a broker is fenced after 9 s, the heap is set aside at the
+#                  start (-Xms), G1 collects it.
+#                  kafka-equal has the session of Tidemark's brokers (2.5 s) and the memory options of its nodes.
+#                  kafka-sync has flush.messages=1 in all topics, and tidemark-replicated has log.durability=replicated.
+#                  Each is shown in columns of its own
+#   --disk DISK    real (default); memory, which keeps the data in /dev/shm and implies --memory 0; cloud, which gives each
+#                  server 1 ms for a sync, and 3,000 writes and 125 MB a second; slow, the same with 10 ms; or a time such
+#                  as 5ms. The last three need gcc (docs/internals/benchmarks.md#disks)
 #   --tidemark-only NAME,...  spares Kafka the works sync or connections, which compare a cluster with itself
 #   --quick        one round, short warm-up: only checks that the script works; the figures mean little
 #   --rounds N     rounds of all works but the faults, restart, huge, backup-large, calm and tls-calm (default 3);
@@ -81,12 +89,15 @@
 #   --gb N         data of a broker for restart (default 2)
 #   --seconds N    length of a measurement at a fixed rate (default 30)
 #   --warm-up N    GB that throughput writes to a new cluster before it measures; other works write a share (default 10)
+#   --measure N    GB that a work at full speed measures (default 1)
+#   --at-most N    seconds after which a warm-up or a measurement stops sending, even if GB are left; applies to the
+#                  kinds of throughput and everyday, and to wide and compressed
 #   --loops N      event loops of each broker of Tidemark (default 4, as on a server with eight cores)
 #   --java DIR     the Java of both sides' servers and of the client (default: JAVA_HOME, or else the newest JDK of this
 #                  machine, which a package would get)
 #   --json FILE    default target/bench.json
 #   --data DIR     where the clusters keep their data during the run (default: a temporary directory); throughput writes
-#                  50 GB
+#                  33 GB
 #   --keep         leave the directory, with the servers' logs
 #   --self-check   loses records of a Kafka cluster on purpose (acks=1, a cut tail); succeeds if the harness notices
 set -euo pipefail
@@ -99,7 +110,7 @@ compile_benchmark() {
   require_java
   require_class_path
   "$(dirname "$(readlink -f "$JAVA")")/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CLASS_PATH" -sourcepath "$sources" \
-    -d "$classes" "$sources"/io/tidemark/drill/bench/{AgainstMain,BenchMain,ReportMain,Ballast}.java
+    -d "$classes" "$sources"/io/tidemark/drill/bench/{AgainstMain,BenchMain,DiskMain,ReportMain,Ballast}.java
   BENCH_PATH=$CLASS_PATH:$classes
 }
 
@@ -110,11 +121,11 @@ if [[ " $*" == *" --against"* ]]; then
     -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$BENCH_PATH" io.tidemark.drill.bench.AgainstMain "$@"
 fi
 
-WORKS=(start fresh throughput latency consume memory everyday everyday-zstd everyday-lz4 steady kill pause term controller partitions idle
+WORKS=(start fresh throughput throughput-100 latency consume memory everyday everyday-zstd everyday-lz4 steady kill pause term controller partitions idle
   large large-stop huge huge-kill mirror backup backup-large connections restart storage
-  slow sync compressed wide roll fill tx-latency tx-producers tx-load tx-read tx-coordinator
+  slow sync compressed wide everyday-wide roll fill tx-latency tx-producers tx-load tx-read tx-coordinator
   queue queue-crowd queue-held queue-kill queue-first
-  tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm bare)
+  tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm disk bare)
 # Below the range from which the system takes ports for outgoing connections.
 TIDEMARK_PORT=26092
 KAFKA_PORT=26192
@@ -130,10 +141,13 @@ gb=2
 memory=12
 seconds=30
 warm_up=10
+measured=1
+limits=()
+disk=real
 loops=4
 java_home=
 json=$ROOT/target/bench.json
-parent=${TMPDIR:-/tmp}
+parent=
 keep=no
 self_check=no
 while [[ $# -gt 0 ]]; do
@@ -150,7 +164,10 @@ while [[ $# -gt 0 ]]; do
     --gb) [[ $# -ge 2 && $2 =~ ^[0-9.]+$ ]] || die "$1 needs a number"; gb=$2; shift 2 ;;
     --memory) [[ $# -ge 2 && $2 =~ ^[0-9]+$ ]] || die "$1 needs a number"; memory=$2; shift 2 ;;
     --seconds) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; seconds=$2; shift 2 ;;
-    --warm-up) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; warm_up=$2; shift 2 ;;
+    --warm-up) [[ ${2:-} =~ ^[0-9.]+$ ]] || die "$1 needs a number"; warm_up=$2; shift 2 ;;
+    --measure) [[ ${2:-} =~ ^[0-9.]*[1-9][0-9]*$ ]] || die "$1 needs a number"; measured=$2; shift 2 ;;
+    --at-most) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; limits=("$1" "$2"); shift 2 ;;
+    --disk) [[ $# -ge 2 ]] || die "$1 needs a value"; disk=$2; shift 2 ;;
     --loops) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; loops=$2; shift 2 ;;
     --java) [[ -x ${2:-}/bin/java ]] || die "$1 needs the folder of a Java"; java_home=$(absolute "$2"); shift 2 ;;
     --json) [[ $# -ge 2 ]] || die "$1 needs a value"; json=$2; shift 2 ;;
@@ -159,8 +176,8 @@ while [[ $# -gt 0 ]]; do
     --self-check) self_check=yes; shift ;;
     --target)
       [[ ${2:-} != both ]] || set -- "$1" tidemark,kafka "${@:3}"
-      [[ ${2:-} =~ ^(tidemark|kafka|kafka-equal)(,(tidemark|kafka|kafka-equal))*$ ]] \
-        || die "$1 needs tidemark, kafka or kafka-equal, or several with commas"
+      [[ ${2:-} =~ ^((tidemark(-replicated)?|kafka(-equal|-sync)?)(,|$))+$ ]] \
+        || die "$1 needs tidemark, tidemark-replicated, kafka, kafka-equal or kafka-sync, or several with commas"
       IFS=, read -r -a targets <<<"$2"
       shift 2
       ;;
@@ -191,10 +208,13 @@ done
 ! is_wanted idle || is_wanted partitions || die "idle needs partitions: ask for both"
 ! is_wanted large-stop || is_wanted large || die "large-stop needs large: ask for both"
 ! is_wanted huge-kill || is_wanted huge || die "huge-kill needs huge: ask for both"
+[[ $disk != memory || -z $parent ]] || die "--disk memory uses /dev/shm, so leave out --data"
+[[ $disk != memory ]] || parent=/dev/shm memory=0
+parent=${parent:-${TMPDIR:-/tmp}}
 
 # The default warm-up writes 10 GB, three times on the disks: that fills the memory that is left, and gives both sides'
 # compilers time to finish.
-sizes=(--warm-up-gb "$warm_up" --measured-gb 1 --seconds "$seconds")
+sizes=(--warm-up-gb "$warm_up" --measured-gb "$measured" --seconds "$seconds")
 if [[ $quick == yes ]]; then
   rounds=1
   fault_rounds=1
@@ -202,7 +222,7 @@ if [[ $quick == yes ]]; then
   [[ $gb != 2 ]] || gb=0.4
   sizes=(--warm-up-gb 0.2 --measured-gb 0.3 --seconds 10 --calm-seconds 20)
 fi
-sizes+=(--restart-gb "$gb" --fault-rounds "$fault_rounds")
+sizes+=(--restart-gb "$gb" --fault-rounds "$fault_rounds" "${limits[@]}")
 
 compile_benchmark
 [[ ${targets[*]} != *kafka* && $self_check == no ]] || "$ROOT/scripts/kafka.sh" --fetch
@@ -285,18 +305,20 @@ script_of() {
     SCRIPT=("$ROOT/scripts/dev/kafka-cluster.sh" --data "$work/$1" --port "$KAFKA_PORT" --set min.insync.replicas=2
       --set default.replication.factor=3)
     [[ $1 != kafka-equal ]] || SCRIPT+=(--equal)
+    [[ $1 != kafka-sync ]] || SCRIPT+=(--set log.flush.interval.messages=1)
     local setting
     for setting in "${secured[@]}"; do
       SCRIPT+=(--set "$setting")
     done
   else
-    SCRIPT=("$ROOT/scripts/cluster.sh" --inventory "$work/tidemark.conf" --data "$work/tidemark")
+    SCRIPT=("$ROOT/scripts/cluster.sh" --inventory "$work/tidemark.conf" --data "$work/$1")
   fi
 }
 
 # Prints the settings of node $1 that fit on its line of the inventory: those without a blank.
 own_settings() { printf '%s\n' "${secured[@]}" | sed -n "/ /!s/^$1:/ /p" | tr -d '\n'; }
 
+# Prints the inventory of target $1 for the works $2.
 write_inventory() {
   local n
   for n in 1 2 3; do
@@ -308,9 +330,11 @@ write_inventory() {
   echo "set all min.insync.replicas=2"
   echo "set broker num.network.threads=$loops"
   # Five minutes at full speed between two rounds of retention would fill the disk.
-  [[ ${1:-} != *calm ]] || echo "set broker log.retention.check.interval.ms=5000"
+  [[ $2 != *calm ]] || echo "set broker log.retention.check.interval.ms=5000"
+  # The work sync compares a topic that syncs with one that does not.
+  [[ $1 != tidemark-replicated && $2 != sync ]] || echo "set broker log.durability=replicated"
 }
-write_inventory >"$work/tidemark.conf"
+write_inventory tidemark "" >"$work/tidemark.conf"
 
 # Ends every process of target $1 at once and removes its data; logs stay with --keep. A process id counts only if its
 # command line shows this run's directory.
@@ -335,7 +359,7 @@ is_dead() { [[ ! -r /proc/$1/cmdline || -z $(tr -d '\0' 2>/dev/null <"/proc/$1/c
 
 # shellcheck disable=SC2317 # called by the trap
 finish() {
-  local status=$?
+  local status=$? target
   trap - EXIT
   trap '' INT TERM
   if [[ -n ${client:-} ]]; then
@@ -343,9 +367,9 @@ finish() {
     # shellcheck disable=SC2046
     kill -KILL "$client" $(pgrep -P "$client" || true) 2>/dev/null || true
   fi
-  destroy tidemark
-  destroy kafka
-  destroy kafka-equal
+  for target in kafka "${targets[@]}"; do
+    destroy "$target"
+  done
   [[ -z ${ballast:-} ]] || kill -KILL "$ballast" 2>/dev/null || true
   if [[ $keep == yes ]]; then
     echo "the servers' logs are in $work/kept" >&2
@@ -385,7 +409,7 @@ measure() {
   [[ $works != connections ]] || heap=(-Xmx1500m)
   shift 2
   script_of "$target"
-  [[ $target != tidemark ]] || set -- "$@" --metadata-log "$ROOT/scripts/metadata-log.sh"
+  [[ $target != tidemark* ]] || set -- "$@" --metadata-log "$ROOT/scripts/metadata-log.sh"
   "$JAVA" "${CLIENT_OPTIONS[@]}" "${heap[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
     "-Dtidemark.log.dir=$work/client" -cp "$BENCH_PATH" io.tidemark.drill.bench.BenchMain \
     --target "$target" --works "$works" --data "$work/$target" --out "$figures" --trusted "$work/keys/trusted.pem" \
@@ -418,11 +442,11 @@ select_works() {
 session() {
   local round=$1 target=$2 works name names=()
   for name in "${@:3}"; do
-    [[ $target != tidemark && ",$alone," == *",$name,"* ]] || names+=("$name")
+    [[ $target != tidemark* && ",$alone," == *",$name,"* ]] || names+=("$name")
   done
   works=$(select_works "${names[@]}")
   [[ -n $works ]] || return 0
-  write_inventory "$works" >"$work/tidemark.conf"
+  write_inventory "$target" "$works" >"$work/tidemark.conf"
   echo "== $target, round $round: $works ($((SECONDS / 60)) min $((SECONDS % 60)) s since the start)"
   if [[ $works == start* ]]; then
     mkdir -p "$work/$target"
@@ -462,6 +486,7 @@ controller_session() {
   local target=$1 round id
   is_wanted controller || return 0
   echo "== $target: controller ($((SECONDS / 60)) min $((SECONDS % 60)) s since the start)"
+  write_inventory "$target" controller >"$work/tidemark.conf"
   bring_up "$target" || { failed=yes; destroy "$target"; return; }
   for ((round = 1; round <= controller_rounds; round++)); do
     if wait_for 30 knows_controller "$target"; then
@@ -482,6 +507,9 @@ knows_controller() {
 
 # --- the run
 
+TIDEMARK_LAUNCHER=$("$JAVA" -XX:+UseSerialGC -cp "$BENCH_PATH" io.tidemark.drill.bench.DiskMain "$disk" "$ROOT" "$work")
+export TIDEMARK_LAUNCHER KAFKA_LAUNCHER=$TIDEMARK_LAUNCHER
+
 if [[ $self_check == yes ]]; then
   echo "== self-check: records of a Kafka cluster are lost on purpose"
   bring_up kafka || exit 1
@@ -496,6 +524,7 @@ facts=(
   "commit=$(git -C "$ROOT" describe --always --dirty 2>/dev/null || echo unknown)"
   "machine=$(nproc) x $(sed -n 's/^model name[[:space:]]*: //p' /proc/cpuinfo | head -n 1), $(awk '$1 == "MemTotal:" { printf "%.0f GB", $2 / 1e6 }' /proc/meminfo), $(uname -sr)"
   "memory=$HELD"
+  "disk=$disk"
   "load=$(cut -d' ' -f1-3 /proc/loadavg)"
   "java=$("$JAVA" -version 2>&1 | sed -n 2p)"
   "kafka=$(sed -n 's/.*<kafka.version>\(.*\)<.*/\1/p' "$ROOT/scripts/kafka-tools/pom.xml"), G1 as in its own scripts, broker $KAFKA_BROKER_HEAP_OPTS, controller $KAFKA_CONTROLLER_HEAP_OPTS"
@@ -516,9 +545,10 @@ for ((round = 1; round <= rounds; round++)); do
   for target in "${targets[@]}"; do
     session "$round" "$target" start
   done
-  ! is_wanted bare || { mkdir -p "$work/bare"; measure bare bare; rm -rf "$work/bare"; }
+  [[ -z $(select_works disk bare) ]] || { mkdir -p "$work/bare"; measure bare "$(select_works disk bare)"; rm -rf "$work/bare"; }
   for target in "${targets[@]}"; do
-    session "$round" "$target" fresh throughput latency consume memory everyday everyday-zstd everyday-lz4 steady wide
+    session "$round" "$target" fresh throughput throughput-100 latency consume memory everyday everyday-zstd everyday-lz4 \
+      steady wide everyday-wide
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" partitions idle
@@ -534,7 +564,8 @@ for ((round = 1; round <= rounds; round++)); do
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" slow
-    session "$round" "$target" sync compressed
+    session "$round" "$target" sync
+    session "$round" "$target" compressed
     session "$round" "$target" roll
     session "$round" "$target" fill
   done
@@ -577,6 +608,7 @@ mkdir -p "$(dirname "$json")"
 "$JAVA" -XX:+UseSerialGC -cp "$BENCH_PATH" io.tidemark.drill.bench.ReportMain "$figures" "$json" "${facts[@]}"
 echo
 echo 'A mark is the goal for the ratio, or with "own" for the figure of Tidemark. A row that fails it is flagged.'
+echo 'Each ratio is tidemark divided by the column before it; the marks judge the ratio to kafka.'
 [[ $quick == no ]] || echo "This run had hardly any warm-up (--quick), so its figures mean little."
 echo "JSON: $json; took $((SECONDS / 60)) min $((SECONDS % 60)) s"
 [[ $failed == no ]] || die "some measurements failed; see FAILED above"

@@ -14,7 +14,7 @@ source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs oidc-provider java-3 hosts sshd slow-disks small-disks faketime
   browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes
-  seaweedfs s3proxy power-cuts node python sarama ipv6 xfs systemd)
+  seaweedfs s3proxy power-cuts node python sarama ipv6 xfs systemd gcc)
 KAFKAJS_VERSION=2.2.4
 OIDC_PROVIDER_VERSION=9.17.0
 JAVA_3_VERSION=3.9.1
@@ -112,7 +112,7 @@ check() {
     browser) has_browser || return $MISSING ;;
     browser-driver) has_browser && command -v chromedriver >/dev/null || return $MISSING ;;
     prometheus) hash prometheus promtool 2>/dev/null || return $MISSING ;;
-    sslscan | prlimit) command -v "$1" >/dev/null || return $MISSING ;;
+    sslscan | prlimit | gcc) command -v "$1" >/dev/null || return $MISSING ;;
     images) hash buildah containerd ctr runc docker-compose 2>/dev/null || return $MISSING ;;
     cgroups) can_make_cgroup || return $NOT_ALLOWED ;;
     containers)
@@ -200,6 +200,7 @@ install_chosen() {
     spare images || command -v "$program" >/dev/null || packages+=("$program")
   done
   spare prlimit || check prlimit || packages+=(util-linux)
+  spare gcc || check gcc || packages+=(gcc libc6-dev)
   spare sslscan || check sslscan || packages+=(sslscan)
   spare containers systemd || command -v debootstrap >/dev/null || packages+=(debootstrap)
   spare systemd || command -v systemd-nspawn >/dev/null || packages+=(systemd-container)

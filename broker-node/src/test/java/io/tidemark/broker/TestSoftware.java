@@ -33,6 +33,7 @@ public enum TestSoftware {
     SSHD("sshd"),
     SSLSCAN("sslscan"),
     PRLIMIT("prlimit"),
+    GCC("gcc"),
     /** A FUSE file system that can delay writes. */
     SLOW_DISKS("slow-disks"),
     /** Small disks in memory, which can be filled quickly. */

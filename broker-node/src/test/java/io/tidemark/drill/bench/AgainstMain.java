@@ -96,8 +96,14 @@ public final class AgainstMain implements Callable<Integer> {
             description = "tests the method: the own cluster gets so much more load, which does not count as work")
     private double plantedPercent;
 
+    @Option(
+            names = "--disk",
+            paramLabel = "DISK",
+            description = "of both clusters: real, memory, cloud, slow, or the time of a sync such as 5ms (real)")
+    private String disk = "real";
+
     @Option(names = "--data", paramLabel = "DIR", description = "for the clusters' data (a temporary directory)")
-    private Path data = Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
+    private Path data;
 
     @Option(names = "--keep", description = "leaves the servers' logs")
     private boolean keep;
@@ -147,20 +153,24 @@ public final class AgainstMain implements Callable<Integer> {
                 Objects.requireNonNullElse(otherJvmOptions, jvmOptions),
                 Objects.requireNonNullElse(otherLoops, loops),
                 Stream.concat(settings.stream(), otherSettings.stream()).toList());
-        Path folder = Files.createTempDirectory(Files.createDirectories(data), "tidemark-bench.");
+        Path folder = Files.createTempDirectory(Files.createDirectories(parentOfData()), "tidemark-bench.");
+        MemoryGuard.watch(folder);
         if (!keep) {
             // Java does this after the hooks that empty the folder, so also after an interrupt.
             folder.toFile().deleteOnExit();
         }
         System.out.println("== own: this build, " + own.inWords());
         System.out.println("== other: " + (against.equals("itself") ? "this build" : against) + ", " + other.inWords());
+        System.out.println("== disk: " + disk);
         boolean valid = true;
         try {
+            String launcher = launcher(folder);
             for (int round = 1; round <= rounds; round++) {
                 System.out.println("== round " + round + " of " + rounds + ", in " + folder);
                 valid &= round(
-                        new ComparedCluster(scripts, folder.resolve("own-" + round), OWN_PORT, own),
-                        new ComparedCluster(otherScripts, folder.resolve("other-" + round), OTHER_PORT, other));
+                        new ComparedCluster(scripts, folder.resolve("own-" + round), OWN_PORT, own, launcher),
+                        new ComparedCluster(
+                                otherScripts, folder.resolve("other-" + round), OTHER_PORT, other, launcher));
             }
         } catch (DrillException | KafkaException | CompletionException e) {
             System.out.println("FAILED: " + e.getMessage());
@@ -170,7 +180,31 @@ public final class AgainstMain implements Callable<Integer> {
         return valid ? 0 : 1;
     }
 
+    private Path parentOfData() {
+        String usual = disk.equals("memory") ? "/dev/shm" : System.getenv().getOrDefault("TMPDIR", "/tmp");
+        return Objects.requireNonNullElse(data, Path.of(usual));
+    }
+
+    /** Returns an empty string if the disk is not modelled. */
+    private String launcher(Path folder) throws IOException {
+        DiskModel model = DiskModel.named(disk);
+        if (model.equals(DiskModel.REAL)) {
+            return "";
+        }
+        Path launcher = VolumeLibrary.launcher(model, scripts.toAbsolutePath().getParent(), folder);
+        try (Stream<Path> files = Files.list(folder)) {
+            files.forEach(file -> file.toFile().deleteOnExit());
+        }
+        return launcher.toString();
+    }
+
     private void checkOptions() {
+        try {
+            DiskModel.named(disk);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command.commandLine(), e.getMessage(), e);
+        }
+        require(data == null || !disk.equals("memory"), "--disk memory uses /dev/shm, so leave out --data");
         require(seconds >= 2 * SECONDS_OF_A_BLOCK, "--seconds must be 8 at least, because a range needs two blocks");
         require(rounds >= 1 && warmUpSeconds >= 0, "--rounds must be positive, and --warm-up-seconds not negative");
         require(plantedPercent >= 0, "--plant must not be negative");

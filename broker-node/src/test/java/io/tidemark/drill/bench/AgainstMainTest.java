@@ -14,6 +14,8 @@ class AgainstMainTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --only nosuch              | nosuch is none of [everyday, everyday-zstd,
+            --disk 5                   | 5 is none of real, memory, cloud and slow
+            --disk memory --data /tmp  | leave out --data
             --seconds 4                | --seconds must be 8 at least
             --against-loops 0          | a broker needs one loop at least
             --against-java /no/java    | /no/java has no bin/java

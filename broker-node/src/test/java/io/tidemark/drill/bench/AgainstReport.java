@@ -1,5 +1,6 @@
 package io.tidemark.drill.bench;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.drill.bench.Alternation.Block;
 import io.tidemark.drill.bench.Alternation.Done;
 import java.util.List;
@@ -22,6 +23,9 @@ final class AgainstReport {
             new Row("  other threads", done -> done.effort().others() / done.gb()),
             new Row("switches to loops, per MB", done -> done.effort().switches() / done.gb() / 1e3));
 
+    private static final List<Row> ACK_ROWS = List.of(
+            new Row("time to the ack, median, ms", done -> done.ackMs(50)), new Row("  p99", done -> done.ackMs(99)));
+
     private AgainstReport() {}
 
     /** @param rounds the blocks of each pair of clusters */
@@ -29,7 +33,8 @@ final class AgainstReport {
         List<Block> blocks = rounds.stream().flatMap(List::stream).toList();
         StringBuilder text = new StringBuilder(
                 String.format(Locale.ROOT, "%n%-28s %9s %9s  ratio (range of 95 %%)%n", work, "own", "other"));
-        for (Row row : ROWS) {
+        boolean timed = !blocks.getFirst().own().ackMs().isEmpty();
+        for (Row row : timed ? Iterables.concat(ACK_ROWS, ROWS) : ROWS) {
             Ratio ratio = Alternation.ratio(blocks, row.figure);
             text.append(String.format(
                     Locale.ROOT,

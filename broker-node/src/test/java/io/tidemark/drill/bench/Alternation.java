@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * Compares two running clusters by loading them in turn, in short slices. The speed of a shared machine drifts by more
@@ -19,12 +20,20 @@ final class Alternation {
      */
     record Contender(SlicedLoad load, Supplier<Effort> lap, double planted) {}
 
-    /** The work of some slices, and its effort. */
-    record Done(double gb, Effort effort) {
-        static final Done NOTHING = new Done(0, Effort.NONE);
+    /** The work of some slices, its effort, and the times of its acks. */
+    record Done(double gb, Effort effort, List<Double> ackMs) {
+        static final Done NOTHING = new Done(0, Effort.NONE, List.of());
 
         Done plus(Done more) {
-            return new Done(gb + more.gb, effort.plus(more.effort));
+            return new Done(
+                    gb + more.gb,
+                    effort.plus(more.effort),
+                    Stream.concat(ackMs.stream(), more.ackMs.stream()).toList());
+        }
+
+        double ackMs(double percentile) {
+            return Latency.percentile(
+                    ackMs.stream().mapToDouble(ms -> ms).sorted().toArray(), percentile);
         }
     }
 
@@ -60,7 +69,7 @@ final class Alternation {
         // This lap drops the CPU time that the cluster has used during the other cluster's slices.
         Effort unused = side.lap.get();
         long bytes = side.load.write(Math.round(sliceNanos * (1 + side.planted)));
-        return new Done(bytes / 1e9 / (1 + side.planted), side.lap.get());
+        return new Done(bytes / 1e9 / (1 + side.planted), side.lap.get(), side.load.ackMs());
     }
 
     /** Returns the own side's figure divided by the other's, from the ratios of the single blocks. */

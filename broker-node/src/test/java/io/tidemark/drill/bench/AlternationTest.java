@@ -37,6 +37,11 @@ class AlternationTest {
             return nanos;
         }
 
+        @Override
+        public List<Double> ackMs() {
+            return List.of(cost, 2 * cost, 9.0);
+        }
+
         Contender planted(double share) {
             return new Contender(this, this::lap, share);
         }
@@ -62,6 +67,16 @@ class AlternationTest {
         assertThat(expected).isBetween(ratio.low(), ratio.high());
         assertThat(ratio.differs()).isEqualTo(expected != 1);
         assertThat(AgainstReport.of("steady", List.of(blocks))).contains("event loops", ratio.toString());
+    }
+
+    @Test
+    void reportComparesTheTimesOfAcks() {
+        List<Block> blocks =
+                new Alternation(new Cluster('A', 2).planted(0), new Cluster('B', 3).planted(0), SLICE).run(2);
+
+        assertThat(AgainstReport.of("latency", List.of(blocks)))
+                .containsPattern("median, ms +4.00 +6.00 +0.667")
+                .containsPattern("p99 +9.00 +9.00 +1.000");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tidemark.drill.Verdict;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.bench.LeaderFault.Fault;
 import io.tidemark.node.ProcessStart;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,10 @@ public final class BenchMain implements Callable<Integer> {
     private static final int MANY_PARTITIONS = 1000;
     private static final int WIDE_PARTITIONS = 600;
     private static final int IDLE_SECONDS = 20;
+    private static final int DISK_SECONDS = 5;
     private static final String TOPIC_1000 = "bench-1000";
     private static final String TOPIC_100 = "bench-100";
+    private static final String TOPIC_WIDE = "wide";
     private static final String TOPIC_LATENCY = "bench-latency";
     private static final String CONTROLLER = "controller-101";
 
@@ -53,6 +56,9 @@ public final class BenchMain implements Callable<Integer> {
 
     @Option(names = "--measured-gb", defaultValue = "1", description = "bytes for throughput, in 1e9")
     private double measuredGb;
+
+    @Option(names = "--at-most", description = "seconds of each warm-up and measurement of a producer at full speed")
+    private long mostSeconds = Long.MAX_VALUE;
 
     @Option(names = "--restart-gb", defaultValue = "2", description = "bytes that a broker holds at a restart, in 1e9")
     private double restartGb;
@@ -91,7 +97,8 @@ public final class BenchMain implements Callable<Integer> {
 
     /** Returns 0 if all benchmarks succeeded, 1 otherwise. */
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
+        MemoryGuard.watch(data);
         figures = new Figures(out, target);
         servers = new Servers(data, script);
         int status = 0;
@@ -115,7 +122,16 @@ public final class BenchMain implements Callable<Integer> {
 
     private void run(String work) {
         switch (work) {
-            case "everyday" -> add(Figure.EVERYDAY, Figure.EVERYDAY_CPU, everyday("none", warmUpGb / 4));
+            case "everyday" -> {
+                Throughput.Outcome outcome = everyday("none", warmUpGb / 4);
+                add(Figure.EVERYDAY, Figure.EVERYDAY_CPU, outcome);
+                add(Figure.EVERYDAY_SYNCS, Figure.EVERYDAY_DISK, outcome.disk());
+            }
+            case "everyday-wide" -> {
+                Throughput.Outcome outcome = everyday(TOPIC_WIDE, WIDE_PARTITIONS, "none", warmUpGb / 10);
+                add(Figure.EVERYDAY_WIDE, Figure.EVERYDAY_WIDE_CPU, outcome);
+                add(Figure.EVERYDAY_WIDE_SYNCS, Figure.EVERYDAY_WIDE_DISK, outcome.disk());
+            }
             case "everyday-zstd" -> add(Figure.ZSTD, Figure.ZSTD_CPU, everyday("zstd", warmUpGb / 10));
             case "everyday-lz4" -> add(Figure.LZ4, Figure.LZ4_CPU, everyday("lz4", warmUpGb / 10));
             case "steady" -> figures.add(Figure.STEADY_CPU, new Everyday(bootstrap, servers).steady(seconds));
@@ -126,8 +142,14 @@ public final class BenchMain implements Callable<Integer> {
                 figures.add(Figure.FRESH_P999, Latency.percentile(sorted, 99.9));
             }
             case "throughput" -> {
-                throughput(TOPIC_1000, 1000, 1, Figure.CPU_1000);
-                throughput(TOPIC_100, 100, 0.5, Figure.CPU_100);
+                Throughput.Outcome outcome = throughput(TOPIC_1000, 1000, 1);
+                add(Figure.THROUGHPUT_1000, Figure.CPU_1000, outcome);
+                figures.add(Figure.DISK_1000, outcome.disk().megabytes());
+            }
+            case "throughput-100" -> {
+                Throughput.Outcome outcome = throughput(TOPIC_100, 100, 0.5);
+                figures.add(Figure.THROUGHPUT_100, outcome.recordsPerSecond());
+                figures.add(Figure.CPU_100, outcome.cpuSecondsPerGb());
             }
             case "latency" -> latency();
             case "consume" -> consume();
@@ -186,11 +208,12 @@ public final class BenchMain implements Callable<Integer> {
                         Figure.COMPRESSED,
                         Figure.COMPRESSED_CPU,
                         writer(work, PARTITIONS).compressed(work, bytes(warmUpGb / 10), bytes(measuredGb)));
-            case "wide" ->
-                add(
-                        Figure.WIDE,
-                        Figure.WIDE_CPU,
-                        writer(work, WIDE_PARTITIONS).run(work, 1000, bytes(warmUpGb / 10), bytes(measuredGb)));
+            case "wide" -> {
+                Throughput.Outcome outcome = writer(TOPIC_WIDE, WIDE_PARTITIONS)
+                        .run(TOPIC_WIDE, 1000, bytes(warmUpGb / 10), bytes(measuredGb));
+                add(Figure.WIDE, Figure.WIDE_CPU, outcome);
+                figures.add(Figure.WIDE_DISK, outcome.disk().megabytes());
+            }
             case "tx-latency" -> new SmallTransactions(bootstrap, servers, seconds).latency(figures);
             case "tx-producers" -> new SmallTransactions(bootstrap, servers, seconds).manyProducers(figures);
             case "tx-load" ->
@@ -203,6 +226,7 @@ public final class BenchMain implements Callable<Integer> {
             case "tls-jdk" -> secured().throughputWithJdkEngine(figures);
             case "acls" -> secured().manyAcls(figures);
             case "quotas" -> secured().quotas(figures);
+            case "disk" -> new BareDisk(data, DISK_SECONDS, bytes(measuredGb)).run(figures);
             case "bare" -> {
                 figures.add(Figure.BARE_OVERWRITE, new BareSockets(data, false).run(bytes(0.3), bytes(measuredGb)));
                 figures.add(Figure.BARE_GROWING, new BareSockets(data, true).run(bytes(warmUpGb), bytes(measuredGb)));
@@ -247,7 +271,7 @@ public final class BenchMain implements Callable<Integer> {
 
     private Throughput writer(String topic, int partitions) {
         new ManyPartitions(bootstrap).prepare(topic, partitions);
-        return new Throughput(bootstrap, servers);
+        return new Throughput(bootstrap, servers).endingAfter(mostSeconds);
     }
 
     private void add(Figure rate, Figure cpu, Throughput.Outcome outcome) {
@@ -255,15 +279,15 @@ public final class BenchMain implements Callable<Integer> {
         figures.add(cpu, outcome.cpuSecondsPerGb());
     }
 
-    private void throughput(String topic, int recordSize, double share, Figure cpu) {
-        Throughput.Outcome outcome =
-                writer(topic, PARTITIONS).run(topic, recordSize, bytes(warmUpGb * share), bytes(measuredGb * share));
-        if (cpu == Figure.CPU_1000) {
-            figures.add(Figure.THROUGHPUT_1000, outcome.megabytesPerSecond());
-        } else {
-            figures.add(Figure.THROUGHPUT_100, outcome.recordsPerSecond());
+    private void add(Figure syncs, Figure written, DiskUse disk) {
+        if (!Double.isNaN(disk.syncs())) {
+            figures.add(syncs, disk.syncs());
         }
-        figures.add(cpu, outcome.cpuSecondsPerGb());
+        figures.add(written, disk.megabytes());
+    }
+
+    private Throughput.Outcome throughput(String topic, int recordSize, double share) {
+        return writer(topic, PARTITIONS).run(topic, recordSize, bytes(warmUpGb * share), bytes(measuredGb * share));
     }
 
     private void latency() {
@@ -311,7 +335,16 @@ public final class BenchMain implements Callable<Integer> {
     }
 
     private Throughput.Outcome everyday(String compression, double warmGb) {
-        return new Everyday(bootstrap, servers).fullSpeed(compression, bytes(warmGb), bytes(measuredGb));
+        return everyday(Everyday.TOPIC, Everyday.PARTITIONS, compression, warmGb);
+    }
+
+    private Throughput.Outcome everyday(String topic, int partitions, String compression, double warmGb) {
+        return writer(topic, partitions)
+                .run(
+                        Everyday.settings(bootstrap, compression),
+                        Everyday.orders(topic),
+                        bytes(warmGb),
+                        bytes(measuredGb));
     }
 
     private void selfCheck() {

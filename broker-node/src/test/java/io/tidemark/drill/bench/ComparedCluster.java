@@ -40,8 +40,11 @@ final class ComparedCluster {
     private final Build build;
     private final Servers servers;
 
-    /** @param port that of broker 1; the cluster uses twelve more */
-    ComparedCluster(Path scripts, Path folder, int port, Build build) {
+    /**
+     * @param port that of broker 1; the cluster uses twelve more
+     * @param launcher that of a {@link DiskModel}; empty for none
+     */
+    ComparedCluster(Path scripts, Path folder, int port, Build build, String launcher) {
         this.scripts = scripts;
         this.folder = folder;
         this.port = port;
@@ -53,6 +56,7 @@ final class ComparedCluster {
                         "JAVA_HOME=" + build.java,
                         "TIDEMARK_CLASSPATH=" + build.classPath,
                         "TIDEMARK_JVM_OPTS=" + build.jvmOptions,
+                        "TIDEMARK_LAUNCHER=" + launcher,
                         "TIDEMARK_HEAP_OPTS=",
                         "TIDEMARK_CONTROLLER_HEAP_OPTS=-Xmx512m",
                         "TIDEMARK_BROKER_HEAP_OPTS=-Xmx1g",

@@ -36,16 +36,10 @@ record Everyday(String bootstrap, Servers servers) {
     static final int GROUPS = 3;
     private static final int VALUE_BYTES = 330;
 
-    /** Writes at full speed, and measures the second amount of bytes. */
-    Throughput.Outcome fullSpeed(String compression, long warmUp, long measured) {
-        new ManyPartitions(bootstrap).prepare(TOPIC, PARTITIONS);
-        return new Throughput(bootstrap, servers).run(settings(bootstrap, compression), orders(), warmUp, measured);
-    }
-
     /** Returns the CPU of all servers in percent of a core, in the second of two such periods. */
     double steady(int seconds) {
         new ManyPartitions(bootstrap).prepare(TOPIC, PARTITIONS);
-        List<ProducerRecord<byte[], byte[]>> orders = orders();
+        List<ProducerRecord<byte[], byte[]>> orders = orders(TOPIC);
         long records = (long) seconds * STEADY_RATE;
         ExecutorService threads = Executors.newFixedThreadPool(GROUPS);
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
@@ -94,7 +88,7 @@ record Everyday(String bootstrap, Servers servers) {
     }
 
     /** Returns so many different records that no batch has one twice, which would flatter the compression. */
-    static List<ProducerRecord<byte[], byte[]>> orders() {
+    static List<ProducerRecord<byte[], byte[]>> orders(String topic) {
         Random random = new Random(1);
         List<ProducerRecord<byte[], byte[]>> orders = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {
@@ -117,7 +111,7 @@ record Everyday(String bootstrap, Servers servers) {
                     random.nextLong());
             String value = Strings.padEnd(start, VALUE_BYTES, ' ').substring(0, VALUE_BYTES - 2) + "\"}";
             orders.add(new ProducerRecord<>(
-                    TOPIC, customer.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8)));
+                    topic, customer.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8)));
         }
         return orders;
     }

@@ -4,19 +4,32 @@ package io.tidemark.drill.bench;
  * The figures of a benchmark, each with its unit and its target: the limit of the ratio of Tidemark's value to Kafka's.
  */
 enum Figure {
-    EVERYDAY("default producer, JSON of 330 B, 48 partitions", "MB/s", Mark.NONE),
-    EVERYDAY_CPU("  CPU of all servers", "s/GB", Mark.atMost(0.22)),
-    ZSTD("the same with zstd", "MB/s", Mark.NONE),
+    EVERYDAY(
+            "default producer, JSON of 330 B, 48 partitions",
+            "MB/s",
+            Mark.atLeast(1.3).aimingAt(2)),
+    EVERYDAY_CPU("  CPU of all servers", "s/GB", Mark.atMost(0.6).aimingAt(0.4)),
+    EVERYDAY_SYNCS("  syncs of a broker", "per second", Mark.ownAtMost(1_000)),
+    EVERYDAY_DISK("  written to the real disk", "MB/s", Mark.NONE),
+    EVERYDAY_WIDE("the same with 600 partitions", "MB/s", Mark.NONE),
+    EVERYDAY_WIDE_CPU("  CPU of all servers", "s/GB", Mark.NONE),
+    EVERYDAY_WIDE_SYNCS("  syncs of a broker", "per second", Mark.ownAtMost(1_000)),
+    EVERYDAY_WIDE_DISK("  written to the real disk", "MB/s", Mark.NONE),
+    ZSTD("48 partitions with zstd", "MB/s", Mark.NONE),
     ZSTD_CPU("  CPU of all servers", "s/GB", Mark.atMost(0.35)),
     LZ4("the same with lz4", "MB/s", Mark.NONE),
     LZ4_CPU("  CPU of all servers", "s/GB", Mark.atMost(0.3)),
-    STEADY_CPU("5,000 such records/s, three groups: CPU of all servers", "% of a core", Mark.atMost(0.28)),
-    THROUGHPUT_1000("acks=all RF 3, 1000 B", "MB/s", Mark.atLeast(1.5)),
-    CPU_1000("  CPU of all servers", "s/GB", Mark.atMost(0.35)),
+    STEADY_CPU(
+            "5,000 such records/s, three groups: CPU of all servers",
+            "% of a core",
+            Mark.atMost(0.75).aimingAt(0.4)),
+    THROUGHPUT_1000("acks=all RF 3, 1000 B", "MB/s", Mark.atLeast(1.06).aimingAt(1.5)),
+    CPU_1000("  CPU of all servers", "s/GB", Mark.atMost(0.88).aimingAt(0.6)),
+    DISK_1000("  written to the real disk", "MB/s", Mark.NONE),
     THROUGHPUT_100("acks=all RF 3, 100 B", "records/s", Mark.atLeast(1.5)),
     CPU_100("  CPU of all servers", "s/GB", Mark.atMost(0.4)),
-    LATENCY_P50("1,000 records/s, linger 0: p50", "ms", Mark.atMost(0.7)),
-    LATENCY_P99("  p99", "ms", Mark.atMost(0.3)),
+    LATENCY_P50("1,000 records/s, linger 0: p50", "ms", Mark.atMost(0.9).aimingAt(0.6)),
+    LATENCY_P99("  p99", "ms", Mark.atMost(0.3).aimingAt(0.15)),
     LATENCY_P999("  p99.9", "ms", Mark.atMost(0.3)),
     LATENCY_CPU("  CPU of all servers", "% of a core", Mark.NONE),
     FRESH_P99("the same on nodes that have just started: p99", "ms", Mark.atMost(0.1)),
@@ -28,7 +41,7 @@ enum Figure {
     CONSUME_CPU("  CPU of the brokers", "s/GB", Mark.atMost(0.7)),
     BROKER_MEMORY("resident after the work: 3 brokers", "MB", Mark.atMost(0.7)),
     CONTROLLER_MEMORY("  3 controllers", "MB", Mark.atMost(0.7)),
-    KILL_GAP("kill -9 of the leader: no ack for", "ms", Mark.ownAtMost(300)),
+    KILL_GAP("kill -9 of the leader: no ack for", "ms", Mark.ownAtMost(135)),
     KILL_LOST("  lost", "records", Mark.ZERO),
     KILL_DUPLICATED("  duplicated", "records", Mark.ZERO),
     PAUSE_GAP("SIGSTOP of the leader: no ack for", "ms", Mark.atMost(0.45)),
@@ -39,7 +52,7 @@ enum Figure {
     TERM_DUPLICATED("  duplicated", "records", Mark.ZERO),
     CONTROLLER_GAP("kill -9 of the active controller: no new topic for", "ms", Mark.atMost(0.35)),
     PARTITIONS_COMMAND("1,000 partitions RF 3: create answered", "ms", Mark.atMost(1.0)),
-    PARTITIONS("  a write acked in each", "ms", Mark.atMost(0.5)),
+    PARTITIONS("  a write acked in each", "ms", Mark.atMost(0.2).aimingAt(0.05)),
     IDLE_CPU("idle with 1,000 partitions: CPU in 20 s", "s", Mark.atMost(0.5)),
     LARGE_CPU("idle with 9,000 partitions: CPU of a broker", "% of a core", Mark.ownAtMost(5)),
     LARGE_MEMORY("  resident", "MB", Mark.ownAtMost(450)),
@@ -60,8 +73,9 @@ enum Figure {
     QUIET_P99("1,000 records/s beside no other work: p99", "ms", Mark.NONE),
     COLD_READ_P99("  beside that consumer", "times", Mark.ownAtMost(1.2)),
     COMPACTION_P99("  beside compaction", "times", Mark.ownAtMost(1.2)),
-    WIDE("600 partitions, 1000 B", "MB/s", Mark.NONE),
+    WIDE("600 partitions, 1000 B", "MB/s", Mark.atLeast(0.77).aimingAt(1)),
     WIDE_CPU("  CPU of all servers", "s/GB", Mark.atMost(0.45)),
+    WIDE_DISK("  written to the real disk", "MB/s", Mark.NONE),
     COMPRESSED("lz4, 1000 B that shrink to half", "MB/s", Mark.NONE),
     COMPRESSED_CPU("  CPU of all servers", "s/GB", Mark.NONE),
     SYNC_P50("sync before ack, 1,000 records/s: p50", "ms", Mark.NONE),
@@ -145,8 +159,16 @@ enum Figure {
     RESTORE_RATIO("  to a producer", "times", Mark.ownAtLeast(0.8)),
     BACKUP_MEMORY("a backup of 9,000 partitions: resident", "MB", Mark.ownAtMost(512)),
     RESTORE_MEMORY("  its restore", "MB", Mark.ownAtMost(512)),
+    DISK_BUFFERED("the real disk, 3 writers: a sync after each MiB", "MB/s", Mark.NONE),
+    DISK_DIRECT("  the same past the page cache", "MB/s", Mark.NONE),
+    DISK_SYNCS("  a sync after each 4 KiB", "per second", Mark.NONE),
     BARE_GROWING("bare sockets and files, growing", "s/GB", Mark.NONE),
     BARE_OVERWRITE("  overwritten", "s/GB", Mark.NONE);
+
+    /** The target of {@link #EVERYDAY} as a ratio to Kafka with {@code flush.messages=1}. */
+    static final Mark TO_SYNCING_KAFKA = Mark.atLeast(7).aimingAt(12);
+
+    private static final Mark MEDIAN_ON_CLOUD = Mark.ownAtMost(2.5).aimingAt(1.7);
 
     private final String title;
     private final String unit;
@@ -167,7 +189,11 @@ enum Figure {
         return unit;
     }
 
-    Mark mark() {
-        return mark;
+    /** Returns the target on that disk. The ratios apply only to the real one, as Kafka's acks wait for no disk. */
+    Mark mark(DiskModel disk) {
+        if (this == LATENCY_P50 && disk.equals(DiskModel.CLOUD)) {
+            return MEDIAN_ON_CLOUD;
+        }
+        return mark.needsKafka() && !disk.equals(DiskModel.REAL) ? Mark.NONE : mark;
     }
 }

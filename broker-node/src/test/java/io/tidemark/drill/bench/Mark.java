@@ -2,8 +2,12 @@ package io.tidemark.drill.bench;
 
 import java.util.Locale;
 
-/** The target of a figure. */
-record Mark(Kind kind, double limit) {
+/**
+ * The target of a figure.
+ *
+ * @param aim a limit that the project strives for, and that no run must reach; NaN if there is none
+ */
+record Mark(Kind kind, double limit, double aim) {
     /** No target: the figure only helps to explain others. */
     static final Mark NONE = new Mark(Kind.NONE, 0);
     /** Tidemark's value must be zero, whatever Kafka's is. */
@@ -17,6 +21,14 @@ record Mark(Kind kind, double limit) {
         RATIO_AT_MOST,
         OWN_AT_MOST,
         OWN_AT_LEAST
+    }
+
+    private Mark(Kind kind, double limit) {
+        this(kind, limit, Double.NaN);
+    }
+
+    Mark aimingAt(double better) {
+        return new Mark(kind, limit, better);
     }
 
     static Mark atLeast(double ratio) {
@@ -55,6 +67,10 @@ record Mark(Kind kind, double limit) {
 
     @Override
     public String toString() {
+        return Double.isNaN(aim) ? limitInWords() : limitInWords() + String.format(Locale.ROOT, " (aim %.2f)", aim);
+    }
+
+    private String limitInWords() {
         return switch (kind) {
             case NONE -> "";
             case ZERO -> "0";

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -25,6 +27,7 @@ final class ProducerLoad implements SlicedLoad {
     private final int perSecond;
     private final List<CompletableFuture<Void>> readers = new ArrayList<>();
     private final AtomicReference<Exception> failure = new AtomicReference<>();
+    private final Queue<Double> ackMs = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
     /**
@@ -53,10 +56,17 @@ final class ProducerLoad implements SlicedLoad {
     public long write(long nanos) {
         long start = System.nanoTime();
         long bytes = 0;
+        ackMs.clear();
         for (long sent = 0; awaitTurn(start, sent) < nanos; sent++) {
             ProducerRecord<byte[], byte[]> record = records.next();
             bytes += record.value().length;
-            producer.send(record, (metadata, exception) -> failure.compareAndSet(null, exception));
+            long sentNanos = perSecond == FULL_SPEED ? 0 : System.nanoTime();
+            producer.send(record, (metadata, exception) -> {
+                failure.compareAndSet(null, exception);
+                if (perSecond != FULL_SPEED) {
+                    ackMs.add((System.nanoTime() - sentNanos) / 1e6);
+                }
+            });
         }
         producer.flush();
         if (failure.get() != null) {
@@ -64,6 +74,11 @@ final class ProducerLoad implements SlicedLoad {
         }
         readers.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
         return bytes;
+    }
+
+    @Override
+    public List<Double> ackMs() {
+        return List.copyOf(ackMs);
     }
 
     /** Waits until the record with that number is due, and returns that moment in nanoseconds since the start. */

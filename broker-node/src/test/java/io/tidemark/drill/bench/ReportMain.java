@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Turns the recorded figures into a table and JSON: the median of each, the ratio of Tidemark to Kafka, and the target.
@@ -16,21 +17,27 @@ import java.util.stream.Collectors;
 public final class ReportMain {
     private static final String TIDEMARK = "tidemark";
     private static final String KAFKA = "kafka";
-    /**
-     * Kafka with the same session timeout and memory options as Tidemark's nodes; the table has columns for it only if
-     * it was measured.
-     */
     private static final String KAFKA_EQUAL = "kafka-equal";
+    private static final String KAFKA_SYNC = "kafka-sync";
 
-    /** Bare sockets, not a cluster: the values appear in the first column and are not compared with Kafka. */
+    /** Each of these has columns only if it was measured. */
+    private static final List<String> FURTHER = List.of(KAFKA_EQUAL, KAFKA_SYNC, "tidemark-replicated");
+
+    /** Bare sockets and files, not a cluster: the values appear in the first column and are not compared with Kafka. */
     private static final String BARE = "bare";
 
     private final Map<Figure, Map<String, List<Double>>> values;
     private final List<String> settings;
+    private final DiskModel disk;
 
     private ReportMain(Map<Figure, Map<String, List<Double>>> values, List<String> settings) {
         this.values = values;
         this.settings = settings;
+        this.disk = settings.stream()
+                .filter(setting -> setting.startsWith("disk="))
+                .map(setting -> DiskModel.named(setting.substring("disk=".length())))
+                .findAny()
+                .orElse(DiskModel.REAL);
     }
 
     /**
@@ -57,38 +64,49 @@ public final class ReportMain {
     }
 
     String table() {
-        StringBuilder table = new StringBuilder();
-        table.append(String.format(
-                Locale.ROOT,
-                "%-52s %-12s %12s %12s %7s%s %8s%n",
-                "work (medians)",
-                "unit",
-                TIDEMARK,
-                KAFKA,
-                "ratio",
-                hasEqual() ? String.format(" %12s %7s", KAFKA_EQUAL, "ratio") : "",
-                "mark"));
+        List<String> others = Stream.concat(Stream.of(KAFKA), FURTHER.stream().filter(this::wasMeasured))
+                .toList();
+        StringBuilder table = new StringBuilder(start("work (medians)", "unit", TIDEMARK));
+        others.forEach(other -> table.append(columns(other, other, "ratio")));
+        table.append("  mark\n");
         for (Figure figure : values.keySet()) {
             double ours = ours(figure);
-            double theirs = median(figure, KAFKA);
-            double equal = median(figure, KAFKA_EQUAL);
-            table.append(String.format(
-                    Locale.ROOT,
-                    "%-52s %-12s %12s %12s %7s%s %8s%s%n",
-                    figure.title(),
-                    figure.unit(),
-                    shown(ours),
-                    shown(theirs),
-                    shown(ours / theirs),
-                    hasEqual() ? String.format(" %12s %7s", shown(equal), shown(ours / equal)) : "",
-                    figure.mark(),
-                    verdict(figure, ours, theirs)));
+            table.append(start(figure.title(), figure.unit(), shown(ours)));
+            for (String other : others) {
+                table.append(columns(other, shown(median(figure, other)), shown(ours / median(figure, other))));
+            }
+            table.append(end(figure.mark(disk), ours, median(figure, KAFKA)));
         }
-        return table + limit();
+        return table + toSyncingKafka() + limit();
     }
 
-    private boolean hasEqual() {
-        return values.values().stream().anyMatch(byTarget -> byTarget.containsKey(KAFKA_EQUAL));
+    private static String start(String title, String unit, String ours) {
+        return String.format("%-52s %-12s %12s", title, unit, ours);
+    }
+
+    private static String columns(String target, String value, String ratio) {
+        return String.format(" %" + Math.max(12, target.length()) + "s %7s", value, ratio);
+    }
+
+    private static String end(Mark mark, double ours, double theirs) {
+        boolean compared = !Double.isNaN(ours) && (!mark.needsKafka() || !Double.isNaN(theirs));
+        return "  " + mark + (compared && !mark.isReached(ours, theirs) ? "  MISSED" : "") + "\n";
+    }
+
+    private boolean wasMeasured(String target) {
+        return values.values().stream().anyMatch(byTarget -> byTarget.containsKey(target));
+    }
+
+    /** Returns a line that compares the default producer with that on a Kafka that syncs, if that was measured. */
+    private String toSyncingKafka() {
+        if (!values.getOrDefault(Figure.EVERYDAY, Map.of()).containsKey(KAFKA_SYNC)) {
+            return "";
+        }
+        double ours = ours(Figure.EVERYDAY);
+        double theirs = median(Figure.EVERYDAY, KAFKA_SYNC);
+        return start("default producer, to kafka-sync in place of kafka", Figure.EVERYDAY.unit(), shown(ours))
+                + columns(KAFKA, shown(theirs), shown(ours / theirs))
+                + end(Figure.TO_SYNCING_KAFKA, ours, theirs);
     }
 
     /** Returns a line that compares both with the CPU time of bare sockets and files, if that was measured. */
@@ -134,8 +152,8 @@ public final class ReportMain {
                 + ", \"kafka\": " + number(theirs)
                 + ", \"ratio\": " + number(ours / theirs)
                 + ", \"kafkaEqual\": " + number(median(figure, KAFKA_EQUAL))
-                + ", \"mark\": " + quoted(figure.mark().toString())
-                + ", \"reached\": " + figure.mark().isReached(ours, theirs)
+                + ", \"mark\": " + quoted(figure.mark(disk).toString())
+                + ", \"reached\": " + figure.mark(disk).isReached(ours, theirs)
                 + ", \"values\": " + measured + "}";
     }
 
@@ -149,11 +167,6 @@ public final class ReportMain {
         }
         int middle = sorted.size() / 2;
         return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
-    }
-
-    private static String verdict(Figure figure, double ours, double theirs) {
-        boolean compared = !Double.isNaN(ours) && (!figure.mark().needsKafka() || !Double.isNaN(theirs));
-        return compared && !figure.mark().isReached(ours, theirs) ? "  MISSED" : "";
     }
 
     private static String shown(double value) {

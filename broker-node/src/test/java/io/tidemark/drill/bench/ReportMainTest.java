@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("core")
 class ReportMainTest {
@@ -15,7 +17,7 @@ class ReportMainTest {
             "kafka\tTHROUGHPUT_1000\t40.0",
             "tidemark\tTHROUGHPUT_1000\t10.0",
             "kafka\tTHROUGHPUT_1000\t50.0",
-            "tidemark\tCPU_1000\t6.0",
+            "tidemark\tCPU_1000\t9.0",
             "kafka\tCPU_1000\t10.0",
             "tidemark\tKILL_LOST\t0.0",
             "tidemark\tKILL_LOST\t1.0",
@@ -26,12 +28,14 @@ class ReportMainTest {
 
     @Test
     void tableHasMediansAndTheirRatio() {
-        assertThat(row("acks=all RF 3, 1000 B")).containsSequence("100.00", "50.00", "2.00", ">=", "1.50");
+        assertThat(row("acks=all RF 3, 1000 B"))
+                .containsSequence("100.00", "50.00", "2.00", ">=", "1.06", "(aim", "1.50)");
     }
 
     @Test
     void targetThatIsNotReachedIsMissed() {
-        assertThat(row("  CPU of all servers")).containsSequence("6.00", "10.00", "0.60", "<=", "0.35", "MISSED");
+        assertThat(row("  CPU of all servers"))
+                .containsSequence("9.00", "10.00", "0.90", "<=", "0.88", "(aim", "0.60)", "MISSED");
         assertThat(row("acks=all RF 3, 1000 B")).doesNotContain("MISSED");
     }
 
@@ -42,6 +46,31 @@ class ReportMainTest {
                 List.of());
         assertThat(row(three, "SIGSTOP of the leader")).containsSequence("3,000", "10,000", "0.30", "5,000", "0.60");
         assertThat(report.table()).doesNotContain("kafka-equal");
+    }
+
+    @Test
+    void syncingKafkaAndReplicatedTidemarkHaveColumnsAndTheFirstHasATarget() {
+        ReportMain four = ReportMain.read(
+                List.of(
+                        "tidemark\tEVERYDAY\t60",
+                        "kafka\tEVERYDAY\t40",
+                        "kafka-sync\tEVERYDAY\t10",
+                        "tidemark-replicated\tEVERYDAY\t80"),
+                List.of());
+        assertThat(row(four, "default producer, JSON"))
+                .containsSequence("60.00", "40.00", "1.50", "10.00", "6.00", "80.00", "0.75")
+                .doesNotContain("MISSED");
+        assertThat(row(four, "default producer, to kafka-sync"))
+                .containsSequence("60.00", "10.00", "6.00", ">=", "7.00")
+                .contains("MISSED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"real, <= 0.90 (aim 0.60) MISSED", "cloud, own <= 2.5 (aim 1.70)", "slow, 4.00"})
+    void targetOfTheMedianDependsOnTheDisk(String disk, String end) {
+        ReportMain onDisk = ReportMain.read(
+                List.of("tidemark\tLATENCY_P50\t2", "kafka\tLATENCY_P50\t0.5"), List.of("disk=" + disk));
+        assertThat(row(onDisk, "1,000 records/s")).endsWith(end.split(" "));
     }
 
     @Test
@@ -58,7 +87,7 @@ class ReportMainTest {
     @Test
     void bareSocketsAreComparedWithBoth() {
         assertThat(row("bare sockets and files, growing")).containsSequence("2.00", "-", "-");
-        assertThat(row("CPU at 1000 B to bare sockets")).containsSequence("3.00", "5.00");
+        assertThat(row("CPU at 1000 B to bare sockets")).containsSequence("4.50", "5.00");
     }
 
     @Test

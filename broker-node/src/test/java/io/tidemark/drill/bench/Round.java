@@ -31,6 +31,7 @@ final class Round {
             "calm",
             "tls-calm",
             "memory",
+            "disk",
             "bare");
 
     private record Work(String name, long fromMs, long toMs) {}

@@ -9,11 +9,13 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** The workloads with which {@link AgainstMain} compares two clusters. All write the records of {@link Everyday}. */
+/** The workloads with which {@link AgainstMain} compares two clusters. Most write the records of {@link Everyday}. */
 enum SlicedWork {
     /** A producer with Kafka's defaults at full speed. */
     EVERYDAY,
     EVERYDAY_ZSTD,
+    /** Large batches at full speed, to six partitions. */
+    THROUGHPUT,
     /** 5,000 records a second, which three groups read. */
     STEADY,
     /** 1,000 records a second, each in a request of its own. */
@@ -26,6 +28,9 @@ enum SlicedWork {
     REPLAY_ALONE;
 
     private static final String ALONE = "alone";
+    private static final String FEW = "few";
+    private static final int FEW_PARTITIONS = 6;
+    private static final int LARGE_RECORD_BYTES = 1_000;
     private static final int REPLAYED_RECORDS = 20;
     private static final int PACED_REQUESTS = 150;
     private static final int LATENCY_RATE = 1_000;
@@ -33,11 +38,18 @@ enum SlicedWork {
     /** Creates the topic, and connects the clients. */
     SlicedLoad open(String bootstrap) {
         new ManyPartitions(bootstrap).prepare(Everyday.TOPIC, Everyday.PARTITIONS);
-        List<ProducerRecord<byte[], byte[]>> orders = Everyday.orders();
+        List<ProducerRecord<byte[], byte[]>> orders = Everyday.orders(Everyday.TOPIC);
         return switch (this) {
             case EVERYDAY -> new ProducerLoad(Everyday.settings(bootstrap, "none"), orders, ProducerLoad.FULL_SPEED);
             case EVERYDAY_ZSTD ->
                 new ProducerLoad(Everyday.settings(bootstrap, "zstd"), orders, ProducerLoad.FULL_SPEED);
+            case THROUGHPUT -> {
+                new ManyPartitions(bootstrap).prepare(FEW, FEW_PARTITIONS);
+                yield new ProducerLoad(
+                        Throughput.settings(bootstrap),
+                        List.of(new ProducerRecord<>(FEW, new byte[LARGE_RECORD_BYTES])),
+                        ProducerLoad.FULL_SPEED);
+            }
             case STEADY -> {
                 ProducerLoad load =
                         new ProducerLoad(Everyday.settings(bootstrap, "none"), orders, Everyday.STEADY_RATE);

@@ -36,6 +36,7 @@ class SlicedWorkTest {
 
                     assertThat(bytes).as("%s", work).isPositive().isEqualTo((records(consumer) - before) * VALUE_BYTES);
                     assertThat(clocks.lap().loops()).isPositive();
+                    assertThat(load.ackMs()).hasSize(work == SlicedWork.LATENCY ? (int) (bytes / VALUE_BYTES) : 0);
                 }
             }
         }

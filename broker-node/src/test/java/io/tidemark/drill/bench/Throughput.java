@@ -20,23 +20,35 @@ final class Throughput {
     private final String bootstrap;
     private final Servers servers;
     private final Login login;
+    private final long mostNanos;
 
     Throughput(String bootstrap, Servers servers) {
         this(bootstrap, servers, Login.NONE);
     }
 
     Throughput(String bootstrap, Servers servers, Login login) {
+        this(bootstrap, servers, login, Long.MAX_VALUE);
+    }
+
+    private Throughput(String bootstrap, Servers servers, Login login, long mostNanos) {
         this.bootstrap = bootstrap;
         this.servers = servers;
         this.login = login;
+        this.mostNanos = mostNanos;
+    }
+
+    /** Returns a copy whose warm-up and measurement each stop sending after that time, even if bytes are left. */
+    Throughput endingAfter(long seconds) {
+        return new Throughput(bootstrap, servers, login, TimeUnit.SECONDS.toNanos(seconds));
     }
 
     /**
      * @param recordsPerSecond acknowledged records
      * @param megabytesPerSecond acknowledged, in 1e6 bytes
      * @param cpuSecondsPerGb CPU time of all servers per 1e9 acknowledged bytes
+     * @param disk per second
      */
-    record Outcome(double recordsPerSecond, double megabytesPerSecond, double cpuSecondsPerGb) {}
+    record Outcome(double recordsPerSecond, double megabytesPerSecond, double cpuSecondsPerGb, DiskUse disk) {}
 
     static Map<String, Object> settings(String bootstrap) {
         return Map.of(
@@ -103,26 +115,36 @@ final class Throughput {
             Map<String, Object> settings, List<ProducerRecord<byte[], byte[]>> samples, long warmUp, long measured) {
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            write(producer, samples, warmUp);
+            write(producer, samples, warmUp, mostNanos);
+            DiskUse diskBefore = DiskUse.of(servers);
             double cpuBefore = servers.cpuSeconds();
             long start = System.nanoTime();
-            long records = write(producer, samples, measured);
+            long records = write(producer, samples, measured, mostNanos);
             double seconds = (System.nanoTime() - start) / 1e9;
             double cpu = servers.cpuSeconds() - cpuBefore;
             double bytes = (double) records * samples.get(0).value().length;
-            return new Outcome(records / seconds, bytes / 1e6 / seconds, cpu / (bytes / 1e9));
+            DiskUse disk = DiskUse.of(servers).perSecondSince(diskBefore, seconds);
+            return new Outcome(records / seconds, bytes / 1e6 / seconds, cpu / (bytes / 1e9), disk);
         }
     }
 
     /** Writes so many bytes and returns the number of records, all acknowledged. */
     static long write(KafkaProducer<byte[], byte[]> producer, String topic, int recordSize, long bytes) {
-        return write(producer, withoutKeys(topic, noise(recordSize)), bytes);
+        return write(producer, withoutKeys(topic, noise(recordSize)), bytes, Long.MAX_VALUE);
     }
 
     private static long write(
-            KafkaProducer<byte[], byte[]> producer, List<ProducerRecord<byte[], byte[]>> samples, long bytes) {
+            KafkaProducer<byte[], byte[]> producer,
+            List<ProducerRecord<byte[], byte[]>> samples,
+            long bytes,
+            long mostNanos) {
         long records = bytes / samples.get(0).value().length;
-        return write(producer, samples, sent -> sent < records);
+        long start = System.nanoTime();
+        // The clock is read seldom, because the client can limit the speed.
+        return write(
+                producer,
+                samples,
+                sent -> sent < records && (sent % 256 != 0 || System.nanoTime() - start < mostNanos));
     }
 
     /** @param goOn takes the number of records that were sent so far */
