@@ -23,17 +23,17 @@ import org.junit.jupiter.api.Test;
 @Tag("core")
 @Tag("repository")
 class CitedRulesTest {
-    private static final List<String> FILES =
-            List.of("RULES.md", "RULES-MIRRORS.md", "RULES-TIER.md", "RULES-BACKUPS.md", "RULES-RACKS.md");
+    private static final List<String> FILES = List.of(
+            "RULES.md", "RULES-MIRRORS.md", "RULES-TIER.md", "RULES-BACKUPS.md", "RULES-RACKS.md", "RULES-JOURNAL.md");
 
     /** S256 is a method of PKCE, and no scenario. */
     private static final Pattern NUMBER =
-            Pattern.compile("\\b(?!S256)([RGTQ]\\d+\\.\\d+|TX\\d+|[BHMW]\\d+|RK\\d+|I\\d+|S\\d+)\\b");
+            Pattern.compile("\\b(?!S256)([RGTQ]\\d+\\.\\d+|TX\\d+|[BHJMW]\\d+|RK\\d+|I\\d+|S\\d+)\\b");
     /** Test names may begin with their scenario or rule: "s6a_...", "r4_12_...", "b14_...". */
     private static final Pattern TEST_NAME = Pattern.compile("void ((?:[srbthmw]|tx)\\d+(_\\d+)?)[a-z]?_");
     /** A file of rules defines a number where it is in bold. */
     private static final Pattern DEFINED =
-            Pattern.compile("\\*\\*([RGTQ]\\d+\\.\\d+|TX\\d+|[BHMW]\\d+|RK\\d+|I\\d+|S\\d+)\\*\\*");
+            Pattern.compile("\\*\\*([RGTQ]\\d+\\.\\d+|TX\\d+|[BHJMW]\\d+|RK\\d+|I\\d+|S\\d+)\\*\\*");
 
     private static final Pattern SECURITY = Pattern.compile("\\b(U[1-8]\\.\\d+|X[12]?\\d)\\b");
 

@@ -86,6 +86,7 @@ class ShippedConfigTest {
                         4_096,
                         1_048_588,
                         LogConfig.Durability.FSYNC,
+                        1L << 30,
                         5_000,
                         64 << 20,
                         Long.MAX_VALUE,

@@ -29,8 +29,6 @@ final class LogWriter {
         }
     };
 
-    private static final long USUAL_WRITE_MS = 20;
-
     final LogSyncs syncs;
     private final OpenPartition partition;
     private final WorkOrder work;
@@ -99,7 +97,7 @@ final class LogWriter {
      * reveal only the part of that time after its deadline.
      */
     private void tellIfSlow(long tookMs) {
-        if (tookMs > USUAL_WRITE_MS) {
+        if (tookMs > LoopServices.USUAL_WRITE_MS) {
             partition.loop().wroteSlowly(tookMs);
         }
     }

@@ -17,6 +17,9 @@ import java.util.function.Supplier;
  * any thread may call {@link #post}, {@link #postOpening} and {@link #postTimed}.
  */
 public interface LoopServices {
+    /** A write that takes longer is reported with {@link #wroteSlowly}. */
+    long USUAL_WRITE_MS = 20;
+
     /** A task that runs at a set time. */
     interface Timer {
         /** May also be called after the task has run. */

@@ -85,7 +85,7 @@ final class LogContent {
                 segment = segmentOf(end);
                 position = 0;
             }
-            ByteBuffer file = machine.file(segment);
+            ByteBuffer file = machine.segment(host, segment);
             if (file == null || file.limit() - position < BatchHeader.SIZE) {
                 Path next = segmentOf(end);
                 if (next.equals(segment)) {
@@ -152,7 +152,7 @@ final class LogContent {
 
     /** True if the files have that offset in an undamaged batch without the transactional flag. */
     private boolean isPlain(long offset) {
-        ByteBuffer file = machine.file(segmentOf(offset));
+        ByteBuffer file = machine.segment(host, segmentOf(offset));
         for (int at = 0; file != null && file.limit() - at >= BatchHeader.SIZE; ) {
             BatchHeader header = BatchHeader.read(file, at);
             int size = header.sizeInBytes();
@@ -191,7 +191,7 @@ final class LogContent {
     private Path segmentOf(long offset) {
         Path directory = machine.folder(host);
         Path exact = directory.resolve(fileName(offset));
-        if (machine.file(exact) != null) {
+        if (machine.stored(exact) != null) {
             return exact;
         }
         long best = -1;

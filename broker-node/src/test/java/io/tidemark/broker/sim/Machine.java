@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.io.Boot;
+import io.tidemark.broker.storage.log.HeldBytes;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -363,8 +365,37 @@ public final class Machine {
         return pausedUntil;
     }
 
-    /** Returns the content of a file; null if it does not exist. */
+    /** Returns the content of a file as the broker would read it, with held writes; null if it does not exist. */
     public ByteBuffer file(Path relative) {
+        if (process != null && relative.toString().endsWith(Segment.SUFFIX)) {
+            for (PartitionHost host : process.hosts()) {
+                if (holdsWrites(host, relative)
+                        && ROOT.resolve(folder(host))
+                                .equals(ROOT.resolve(relative).getParent())) {
+                    return withHeld(host, relative);
+                }
+            }
+        }
+        return stored(relative);
+    }
+
+    /** Like {@link #file}, for a segment of that host, which may have left its loop, or of its successor. */
+    ByteBuffer segment(PartitionHost host, Path relative) {
+        return holdsWrites(host, relative) ? withHeld(host, relative) : file(relative);
+    }
+
+    private ByteBuffer withHeld(PartitionHost host, Path segment) {
+        ByteBuffer file = stored(segment);
+        return file == null ? null : HeldBytes.behind(file, host.log());
+    }
+
+    private static boolean holdsWrites(PartitionHost host, Path segment) {
+        return host.log() != null
+                && HeldBytes.in(host.log(), segment.getFileName().toString());
+    }
+
+    /** Returns what a file has without held writes; null if it does not exist. */
+    ByteBuffer stored(Path relative) {
         return volume(relative).disk.view(ROOT.resolve(relative));
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.broker.partition.loop;
 
 import io.tidemark.broker.latency.LoopWatch;
+import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.storage.log.RecentWrites;
 import io.tidemark.model.MonoTime;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.List;
  *   4. runs the tasks of atTurnEnd: waiting fetches are answered; back to step 3 if they staged something
  *   5. hands these writes to the journal, and starts the syncs of the logs that it does not serve; creates new logs;
  *      starts the background syncs that are due
- *   6. lets the followers send their next fetches
+ *   6. lets the followers send their next fetches; stores the writes that segments have held back for long enough
  * </pre>
  *
  * So everything that arrives within one turn shares a write, a wake-up of each reader and a fetch. Requests do not wait
@@ -63,7 +64,12 @@ final class Crew implements HostedLoop {
     static Crew form(List<PartitionLoop> loops, MonoTime now) {
         Crew crew = new Crew(loops, now);
         crew.refresh(now);
-        loops.forEach(loop -> loop.join(crew, loops.getFirst()));
+        for (PartitionLoop loop : loops) {
+            loop.join(crew, loops.getFirst());
+            if (loop.threadState != crew.state && loop.threadState.recentWrites != null) {
+                loop.threadState.recentWrites.storeAll();
+            }
+        }
         crew.settle();
         return crew;
     }
@@ -151,8 +157,19 @@ final class Crew implements HostedLoop {
             loop.due.begin(now.ms());
         }
         loops[0].fetchers().endOfTurn(now);
+        storeHeldWrites();
         for (PartitionLoop loop : loops) {
             loop.endTurn();
+        }
+    }
+
+    private void storeHeldWrites() {
+        MonoTime begun = now;
+        if (state.recentWrites != null && state.recentWrites.storeDue(begun.ms())) {
+            long tookMs = loops[0].refreshTime().since(begun);
+            if (tookMs > LoopServices.USUAL_WRITE_MS) {
+                loops[0].wroteSlowly(tookMs);
+            }
         }
     }
 
@@ -167,7 +184,7 @@ final class Crew implements HostedLoop {
 
     @Override
     public MonoTime nextDeadline() {
-        long next = Long.MAX_VALUE;
+        long next = state.recentWrites == null ? Long.MAX_VALUE : state.recentWrites.nextDeadlineMs();
         for (PartitionLoop loop : loops) {
             next = Math.min(next, loop.work.timers.nextDeadlineMs());
             next = Math.min(next, Math.min(loop.fetchers().nextDeadlineMs(), loop.due.nextDeadlineMs()));

@@ -378,9 +378,7 @@ public final class DataDirectory implements AutoCloseable {
 
             @Override
             public void beforeNewStamp() throws IOException {
-                synchronized (DataDirectory.this) {
-                    newLogs.forget(List.of(folder.name()));
-                }
+                unlist(folder.name());
             }
 
             @Override
@@ -410,6 +408,11 @@ public final class DataDirectory implements AutoCloseable {
             }
             checkpoints.add(open.keySet());
         }
+    }
+
+    /** Ends the line of a log in {@link NewLogs}. The log must be flushed, or have no record. */
+    synchronized void unlist(LogName name) throws IOException {
+        newLogs.forget(List.of(name));
     }
 
     /** The run's id is random, so that the simulation stays repeatable and a broker's numbers cannot be guessed. */
@@ -705,7 +708,7 @@ public final class DataDirectory implements AutoCloseable {
         open.remove(name);
         movable.remove(name);
         checkpoints.forget(Set.of(name));
-        newLogs.forget(Set.of(name));
+        unlist(name);
         synced(name, false);
     }
 

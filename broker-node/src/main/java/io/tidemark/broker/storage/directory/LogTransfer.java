@@ -135,6 +135,7 @@ public final class LogTransfer {
             Disk own = source.files().disk;
             SpareFolder folder =
                     SpareFolder.named(SpareFolder.Kind.MOVED, source.path(), held, log.id(), future.move(), committed);
+            source.files().unlist(held);
             source.logs().claims.departed(from);
             mount = source.files().mount(held);
             mount.folder.relocate(

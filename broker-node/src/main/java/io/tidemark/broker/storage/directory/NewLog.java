@@ -46,12 +46,14 @@ public final class NewLog {
         directory.makeWayFor(name, id);
         directory.disk.addDirectory(folder);
         if (journaled) {
+            // First, because the stamp tells the next start that the other file may not be synced.
+            opened.log().journal().create();
             PartitionMetadata.writeUnsynced(directory.disk, folder, id.topicId());
         } else {
             PartitionMetadata.write(directory.disk, folder, id.topicId());
         }
         LogFileNames.keepTopic(directory.disk, folder, name);
-        EmptyLog.createFiles(opened.log(), journaled);
+        EmptyLog.createFiles(opened.log());
         directory.adopt(opened.log(), mount);
         return opened;
     }

@@ -3,9 +3,9 @@ package io.tidemark.broker.storage.directory;
 import io.tidemark.broker.storage.directory.DataDirectory.FoundLog;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.NewSegment;
 import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.Segment;
-import io.tidemark.broker.storage.log.StampNote;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -68,7 +68,7 @@ final class PartitionFolders {
                             new PartitionId(topicId.get(), logName.get().partition());
                     found.add(new FoundLog(logName.get(), id, path));
                     missing.remove(logName.get());
-                } else if (isUnwritten(path, logName.filter(expected::contains).isPresent() || hasStamp(path))) {
+                } else if (isUnwritten(path, logName.filter(expected::contains).isPresent() || hasOwnFiles(path))) {
                     logName.filter(log -> !written.contains(log)).ifPresent(missing::remove);
                     disk.delete(path);
                 } else {
@@ -92,8 +92,10 @@ final class PartitionFolders {
         return missing;
     }
 
-    private boolean hasStamp(Path folder) throws IOException {
-        return new StampNote(disk, folder, disk.list(folder)).get() != StampNote.NONE;
+    /** True if the folder has a note or a part of its topic id, as a new log whose other files a loss of power has taken. */
+    private boolean hasOwnFiles(Path folder) throws IOException {
+        return disk.list(folder).stream()
+                .anyMatch(file -> file.equals(PartitionMetadata.NAME) || file.endsWith(NewSegment.SUFFIX));
     }
 
     /** True if the folder has no segment. One that this directory has created may also have an empty first segment. */
@@ -136,12 +138,11 @@ final class PartitionFolders {
         return List.copyOf(unidentified);
     }
 
-    /** Sets aside an unidentified directory that has the name of a new log. */
+    /** Frees the name of a new log from an unidentified directory. */
     void makeWayFor(LogName name) throws IOException {
         Path directory = LogFileNames.directory(root, name);
         if (unidentified.remove(directory)) {
-            setAside(directory, name, UNIDENTIFIED_SUFFIX);
-            disk.syncDirectory(root);
+            clearUnlisted(name);
         }
     }
 
@@ -149,7 +150,7 @@ final class PartitionFolders {
         return !isUnwritten(LogFileNames.directory(root, name), true);
     }
 
-    /** Frees the name of an unidentified directory before {@link #list}. The directory is kept if it has records. */
+    /** Frees the name of an unidentified directory. The directory is kept if it has records. */
     void clearUnlisted(LogName name) throws IOException {
         Path directory = LogFileNames.directory(root, name);
         if (hasRecords(name)) {

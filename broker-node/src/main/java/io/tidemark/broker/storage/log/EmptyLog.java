@@ -37,17 +37,12 @@ public final class EmptyLog {
     /**
      * Blocking: creates the files in the log's folder, which must exist. The loop may use the log meanwhile. The first flush
      * makes the names durable.
-     *
-     * @param journaled true if the log may use the journal before that flush, and its {@code partition.metadata} is not synced
      */
-    public static void createFiles(SegmentLog log, boolean journaled) throws IOException {
+    public static void createFiles(SegmentLog log) throws IOException {
         Segment first = log.segments().active();
         first.createFile();
         try {
             log.segments().noteAll();
-            if (journaled) {
-                log.journal().create();
-            }
         } catch (IOException e) {
             first.leaveLog();
             throw e;

@@ -62,7 +62,7 @@ public final class LogJournal {
     }
 
     /** Blocking: gives a folder that has no synced file yet its stamp. */
-    void create() throws IOException {
+    public void create() throws IOException {
         isNew = true;
         created = true;
         giveStamp();

@@ -83,7 +83,7 @@ final class LogTail {
      * Writes all staged batches and returns their size in bytes. After an IOException this object must not be used.
      *
      * @param recent null if no copy is to be kept
-     * @param journaled true if the journal is likely to read this write
+     * @param journaled true if the journal is likely to read this write, so that the file can wait
      */
     int write(Segment active, RecentWrites recent, boolean journaled) throws IOException {
         RecentWrites.Kept kept =
@@ -93,7 +93,11 @@ final class LogTail {
         unread = active.copiedLately ? 0 : unread + 1;
         active.copiedLately = false;
         active.newest = null;
-        active.file().write(staged.toArray(ByteBuffer[]::new), active.size);
+        if (journaled && kept != null && stagedBytes <= HeldWrites.LARGEST_BYTES) {
+            active.file().hold(kept);
+        } else {
+            active.file().write(staged.toArray(ByteBuffer[]::new), active.size);
+        }
         active.newest = kept;
         int written = stagedBytes;
         active.size += written;

@@ -16,7 +16,7 @@ import java.util.List;
  * {@link #finish} and a {@link SegmentSwap}, or with {@link #discard}. All methods block; one thread at a time.
  */
 public final class NewSegment {
-    static final String SUFFIX = ".cleaned";
+    public static final String SUFFIX = ".cleaned";
 
     /** G1.57: one sync of a whole segment would make all other syncs of the disk wait. */
     private static final int SYNC_BYTES = 16 << 20;

@@ -2,11 +2,13 @@ package io.tidemark.broker.storage.log;
 
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /**
  * Keeps copies of the newest writes of many logs in one ring, so that a reader that keeps up costs no read of the file.
- * The files stay the truth: each write overwrites the oldest copies, and a reader that comes too late reads the file.
+ * Each write overwrites the oldest copies, and a reader that comes too late reads the file. A segment may leave its newest
+ * writes here for a while ({@link HeldWrites}); the ring has them stored before it overwrites them.
  * One thread writes at a time. Any thread may read, without a lock, because it checks afterwards that its bytes were not
  * overwritten meanwhile.
  */
@@ -17,6 +19,12 @@ public final class RecentWrites {
     /** A segment remembers at most so many of its writes. */
     private static final int MOST_OF_A_SEGMENT = 4;
 
+    /** Held writes reach their files within twice this time, so that tools which read the files miss little. */
+    private static final long HOLD_MS = 100;
+
+    /** The most segments that one turn stores, so that thousands of quiet logs do not hold up a loop together. */
+    private static final int MOST_STORED = 64;
+
     private final int capacity;
 
     /** Null until the first copy. */
@@ -24,6 +32,17 @@ public final class RecentWrites {
 
     /** The bytes that the ring has taken or skipped since its start, including those of a copy in progress. */
     private volatile long taken;
+
+    /** A segment that began to hold writes with this one. It may have stored them since. */
+    private record Holder(HeldWrites writes, Kept first) {}
+
+    /** Oldest first. Only the writer uses this and the following fields. */
+    private final ArrayDeque<Holder> holders = new ArrayDeque<>();
+
+    /** The writes that began below this count of bytes are stored at {@link #storeAtMs}. */
+    private long dueBelow;
+
+    private long storeAtMs = Long.MAX_VALUE;
 
     public RecentWrites(int capacity) {
         this.capacity = capacity;
@@ -38,6 +57,11 @@ public final class RecentWrites {
      * @param count the number of writes in this chain
      */
     record Kept(RecentWrites in, int position, int length, long at, Kept earlier, int count) {
+        /** Copies this write alone, which must be held: only then can nothing overwrite it. */
+        void appendTo(ByteBuffer target) {
+            target.put(in.ring, (int) (at % in.capacity), length);
+        }
+
         /** Fills {@code target} with the file's bytes from {@code from} on. Returns false, and moves nothing, if it cannot. */
         boolean copyTo(ByteBuffer target, long from) {
             long to = from + target.remaining();
@@ -74,6 +98,7 @@ public final class RecentWrites {
         }
         long used = taken % capacity;
         long at = used + length <= capacity ? taken : taken - used + capacity;
+        storeBelow(at + length - capacity, Integer.MAX_VALUE);
         taken = at + length;
         VarHandle.storeStoreFence();
         int into = (int) (at % capacity);
@@ -88,6 +113,46 @@ public final class RecentWrites {
             earlier = new Kept(earlier.in, earlier.position, earlier.length, earlier.at, null, 1);
         }
         return new Kept(this, position, length, at, earlier, earlier == null ? 1 : earlier.count + 1);
+    }
+
+    void holds(HeldWrites writes, Kept first) {
+        holders.add(new Holder(writes, first));
+    }
+
+    /** Called once in each turn. Stores the writes that were held long enough, and returns true if there may have been some. */
+    public boolean storeDue(long nowMs) {
+        boolean due = nowMs >= storeAtMs;
+        if (due && storeBelow(dueBelow, MOST_STORED)) {
+            storeAtMs = Long.MAX_VALUE;
+        }
+        if (storeAtMs == Long.MAX_VALUE && !holders.isEmpty()) {
+            dueBelow = taken;
+            storeAtMs = nowMs + HOLD_MS;
+        }
+        return due;
+    }
+
+    /** Returns when {@link #storeDue} has work, in monotonic milliseconds; {@link Long#MAX_VALUE} if no write is held. */
+    public long nextDeadlineMs() {
+        return storeAtMs;
+    }
+
+    /** Stores all held writes, because no turn may call {@link #storeDue} any more. */
+    public void storeAll() {
+        storeBelow(Long.MAX_VALUE, Integer.MAX_VALUE);
+        storeAtMs = Long.MAX_VALUE;
+    }
+
+    /** Stores at most so many segments whose held writes begin below that count of bytes. Returns true if none is left. */
+    private boolean storeBelow(long count, int most) {
+        for (int stored = 0; !holders.isEmpty() && holders.element().first.at < count; stored++) {
+            if (stored == most) {
+                return false;
+            }
+            Holder oldest = holders.remove();
+            oldest.writes.storeIfFirst(oldest.first);
+        }
+        return true;
     }
 
     private boolean copy(long at, int bytes, ByteBuffer target, int into) {

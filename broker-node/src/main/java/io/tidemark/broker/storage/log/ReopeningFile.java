@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The file of a {@link Segment}. To its users it is always open, but it gives up its descriptor when {@link OpenFiles} asks,
  * and opens the file again at the next call (R10.10). Unsynced bytes are synced first, because the kernel may forget a failed
- * write once no process has the file open (B28). Thread-safe; a call on an open file takes no lock.
+ * write once no process has the file open (B28). Each call first stores the {@link HeldWrites}.
+ * Thread-safe; a call on an open file without such writes takes no lock.
  */
 final class ReopeningFile implements Disk.File {
     private static final Logger LOG = LoggerFactory.getLogger(ReopeningFile.class);
@@ -35,6 +36,9 @@ final class ReopeningFile implements Disk.File {
     private volatile LostWritesException lost;
     /** True if that sync came before a close, and so had no caller to fail. */
     private volatile boolean lostUnseen;
+
+    /** Null unless the file has held a write. */
+    private volatile HeldWrites held;
 
     ReopeningFile(Disk disk, Path path) {
         this.disk = disk;
@@ -93,6 +97,7 @@ final class ReopeningFile implements Disk.File {
 
     /** Returns an opening that stays until its {@link Opening#giveBack}; null if too many are lent. */
     Opening lend() throws IOException {
+        storeHeld();
         Opening opening = use();
         if (opening.pool.lend()) {
             return opening;
@@ -140,6 +145,7 @@ final class ReopeningFile implements Disk.File {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
+        storeHeld();
         Opening opening = use();
         try {
             return opening.file.read(target, position);
@@ -150,6 +156,32 @@ final class ReopeningFile implements Disk.File {
 
     @Override
     public void write(ByteBuffer[] sources, long position) throws IOException {
+        storeHeld();
+        writeNow(sources, position);
+    }
+
+    /** Like {@link #write}, but leaves the bytes in their ring for now. Only the log's writer calls this. */
+    void hold(RecentWrites.Kept write) throws IOException {
+        if (held == null) {
+            held = new HeldWrites(this::writeNow);
+        }
+        held.add(write);
+    }
+
+    /** Returns null unless the file has held a write. */
+    HeldWrites held() {
+        return held;
+    }
+
+    /** Call this before anything else than this object reads the file. */
+    void storeHeld() throws IOException {
+        HeldWrites writes = held;
+        if (writes != null) {
+            writes.store();
+        }
+    }
+
+    private void writeNow(ByteBuffer[] sources, long position) throws IOException {
         if (lostUnseen) {
             requireNoLoss();
         }
@@ -163,6 +195,7 @@ final class ReopeningFile implements Disk.File {
 
     @Override
     public void truncate(long size) throws IOException {
+        storeHeld();
         Opening opening = use();
         try {
             opening.file.truncate(size);
@@ -174,6 +207,7 @@ final class ReopeningFile implements Disk.File {
     /** Once this has failed it always fails, because the kernel reports lost writes to one caller only (B28). */
     @Override
     public void sync() throws IOException {
+        storeHeld();
         Opening opening;
         try {
             opening = use();
@@ -197,6 +231,7 @@ final class ReopeningFile implements Disk.File {
 
     @Override
     public long size() throws IOException {
+        storeHeld();
         Opening opening = use();
         try {
             return opening.file.size();

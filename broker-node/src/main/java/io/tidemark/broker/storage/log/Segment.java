@@ -147,6 +147,11 @@ public final class Segment {
         file.keepOpen();
     }
 
+    /** See {@link ReopeningFile#held}. */
+    HeldWrites held() {
+        return file.held();
+    }
+
     /** See {@link ReopeningFile#sync}. The caller holds a reference. */
     void sync() throws IOException {
         file.sync();
@@ -154,6 +159,7 @@ public final class Segment {
 
     /** Opens the file once more, to read from the device. Throws LogChangedException if it has left the log. */
     Disk.File pastCache() throws IOException {
+        file.storeHeld();
         try {
             Disk.File direct = disk.openPastCache(path);
             if (!replaced) {

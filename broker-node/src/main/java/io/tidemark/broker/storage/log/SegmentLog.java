@@ -317,7 +317,8 @@ public final class SegmentLog {
         if (old.size == 0) {
             return;
         }
-        // A start on the same boot scans only the active segment for epochs.
+        // A start on the same boot scans only the active segment.
+        old.file().storeHeld();
         epochs.storeOwed();
         storeIndexOf(old);
         if (transactions.store(tail.end(), localStartOffset())) {
