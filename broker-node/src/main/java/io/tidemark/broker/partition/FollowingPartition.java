@@ -5,6 +5,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
 import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
@@ -39,17 +40,25 @@ public final class FollowingPartition {
         return partition.name();
     }
 
+    public LogDirectory directory() {
+        return partition.directory();
+    }
+
     /** True if replicas of this partition may have different batches for the same offsets. */
     public boolean compacted() {
         return partition.settings().compacted()
                 || partition.log() != null && partition.log().cleaned().completeFrom() > 0;
     }
 
-    /** The position of the next fetch; null if this partition must not fetch now. */
-    public FetchPosition position() {
+    /**
+     * The position of the next fetch; null if this partition must not fetch now.
+     *
+     * @param mayFetchAhead true if the partition may fetch while it syncs (B50)
+     */
+    public FetchPosition position(boolean mayFetchAhead) {
         return idle() || room.waits() || awaitsSync()
                 ? null
-                : partition.replica().fetchPosition(partition.loop().now());
+                : partition.replica().fetchPosition(partition.loop().now(), mayFetchAhead);
     }
 
     /** G2.10: returns true if a sync must come before the next fetch, and requests that sync. */
@@ -83,7 +92,7 @@ public final class FollowingPartition {
                                 .fetchDeadlineMs(partition.loop().now());
     }
 
-    /** True if the partition has no position only because its last records are being synced. */
+    /** True if the last records of the partition are being synced. */
     public boolean syncing() {
         return !idle() && partition.replica().role().fetchWaitsForSync();
     }

@@ -107,11 +107,13 @@ final class Read extends Work {
     }
 
     /**
-     * True if a follower may get further records before it has confirmed the last ones (RK11). One that is throttled or
-     * syncs each write leaves its session between two answers, and would drop them.
+     * True if a follower may get further records before it has confirmed the last ones (RK11). One that is throttled, or
+     * syncs each write without fetching ahead (B50), leaves its session between two answers and would drop them.
      */
     private boolean streams(ReadVerdict.Allowed allowed) {
-        return !allowed.mayWait() && !partition.settings().log().disk().synced();
+        boolean ahead = fetch instanceof Fetch.OfFollower follower && follower.ahead();
+        return !allowed.mayWait()
+                && (ahead || !partition.settings().log().disk().synced());
     }
 
     @Override

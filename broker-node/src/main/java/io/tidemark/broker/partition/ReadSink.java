@@ -52,7 +52,7 @@ public interface ReadSink {
     /** Called before records are passed, with the offset that follows them. */
     default void endsAt(long nextOffset) {}
 
-    /** Called first if a follower's read begins at this offset, behind the records that are on their way (RK11). */
+    /** Called first if a follower's read begins at this offset, behind the records that are on their way or unsynced (RK11, B50). */
     default void continuesAt(long offset) {}
 
     /** Called before {@link #read} if another replica reads a compacted log. */

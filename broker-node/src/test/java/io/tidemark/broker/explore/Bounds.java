@@ -27,6 +27,7 @@ import java.util.Map;
  *   U     outages: all running brokers crash at the same moment
  *   walks number of random paths to follow ({@link Walks}); 0 for every order of events
  *   fsync 1 if only synced records count: a power loss then takes only the others, and the broker stays eligible
+ *   ahead 1 if, with fsync, followers fetch further records while they sync (B50)
  *   copy  1 if a tool fills the topic from {@link Source}; 2 if it may also make it writable, at any moment
  *   mirror 1 if that copy is a mirror, and a forced switch makes it writable
  *   E     offset up to which the tool copies, at most 4
@@ -65,6 +66,7 @@ record Bounds(Map<String, Integer> values, List<Integer> isr) {
         values.put("U", 0);
         values.put("walks", 0);
         values.put("fsync", 0);
+        values.put("ahead", 0);
         values.put("copy", 0);
         values.put("mirror", 0);
         values.put("E", Source.END);

@@ -2,7 +2,6 @@ package io.tidemark.broker.explore;
 
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.Effects;
-import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.FetchPosition;
 import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.core.replica.LeaderProbe;
@@ -39,6 +38,7 @@ final class Broker {
     final long epoch;
     private final Images images;
     private final boolean synced;
+    private final boolean ahead;
     private final Replica replica;
     private final List<Integer> records;
     private EpochHistory epochs;
@@ -63,6 +63,7 @@ final class Broker {
         this.images = images;
         this.id = start.id();
         this.synced = start.synced();
+        this.ahead = start.ahead();
         this.epoch = start.epoch();
         this.records = new ArrayList<>(start.log().records());
         this.epochs = start.log().epochs();
@@ -138,17 +139,7 @@ final class Broker {
         clock.fetched(nowMs, serve.epoch());
         FetchPosition position = serve.position();
         Effects wanted = new Effects();
-        read = replica.read(
-                new MonoTime(nowMs),
-                new Fetch.OfFollower(
-                        serve.follower(),
-                        position.leaderEpoch(),
-                        position.offset(),
-                        position.lastFetchedEpoch(),
-                        position.logStart(),
-                        clock,
-                        true),
-                wanted);
+        read = replica.read(new MonoTime(nowMs), LeaderProbe.fetchAt(serve.follower(), position, clock), wanted);
         obey(wanted);
     }
 
@@ -233,6 +224,18 @@ final class Broker {
                     allowed.highWatermark(),
                     records.subList((int) position.offset(), (int) allowed.limit()));
         }
+        if (read instanceof ReadVerdict.Continues next) {
+            ReadVerdict.Allowed allowed = next.allowed();
+            return allowed.mayWait()
+                    ? answer(position, ErrorCode.NONE, EpochAndOffset.UNDEFINED, allowed.highWatermark(), List.of())
+                    : new Input.Receive(
+                            position.leaderEpoch(),
+                            next.from(),
+                            ErrorCode.NONE,
+                            EpochAndOffset.UNDEFINED,
+                            allowed.highWatermark(),
+                            records.subList((int) next.from(), (int) allowed.limit()));
+        }
         if (read instanceof ReadVerdict.Diverges diverges) {
             EpochAndOffset diverging = new EpochAndOffset(diverges.epoch(), diverges.endOffset());
             return answer(position, ErrorCode.NONE, diverging, diverges.highWatermark(), List.of());
@@ -269,7 +272,7 @@ final class Broker {
 
     /** The position of the next fetch; null if the broker follows no leader. */
     FetchPosition position() {
-        return replica.fetchPosition(new MonoTime(nowMs));
+        return replica.fetchPosition(new MonoTime(nowMs), ahead);
     }
 
     /** Adds everything that determines the broker's further behaviour. */

@@ -50,10 +50,12 @@ final class Cluster {
     private final int tick;
     private final int lapse;
     private final boolean synced;
+    private final boolean ahead;
 
     Cluster(Bounds bounds) {
         this.bounds = bounds;
         this.synced = bounds.get("fsync") == 1;
+        this.ahead = synced && bounds.get("ahead") == 1;
         for (int i = 0; i < limits.length; i++) {
             limits[i] = bounds.get(Bounds.BUDGETS.get(i));
         }
@@ -71,7 +73,7 @@ final class Cluster {
         draft.exposed = snapshots() ? acknowledged.of(Acknowledged.NOTHING) : exposed.of(Exposed.NOTHING);
         for (int id = 1; id <= BROKERS; id++) {
             long epoch = images.broker(images.first, id).epoch();
-            start(draft, id, new Input.Start(id, epoch, RecordLog.EMPTY, 0, synced));
+            start(draft, id, new Input.Start(id, epoch, RecordLog.EMPTY, 0, synced, ahead));
         }
         settle(draft);
         return draft.pack();
@@ -426,7 +428,7 @@ final class Cluster {
                 state,
                 id,
                 new Input.Start(
-                        id, epoch, down.log(), Math.min(down.mark(), down.log().end()), synced));
+                        id, epoch, down.log(), Math.min(down.mark(), down.log().end()), synced, ahead));
         return true;
     }
 

@@ -39,6 +39,13 @@ class ExplorerTest {
                 .isNull();
     }
 
+    /** B50. */
+    @Test
+    void powerLossesTakeNothingExposedIfFollowersFetchAhead() {
+        Cluster cluster = new Cluster(Bounds.of("fsync=1 ahead=1 min=2 A=6 LE=3 PE=8 P=3 F=0"));
+        assertThat(new Walks(cluster).run(300).breach()).isNull();
+    }
+
     /** B24, B25. */
     @Test
     void failureRightAfterASlowReplicaHasLeftLosesNothing() {

@@ -9,7 +9,7 @@ import java.util.List;
 /** An event at one broker. */
 sealed interface Input {
     /** Starts a process on this log, registered under this epoch; the first input of every broker. */
-    record Start(int id, long epoch, RecordLog log, long mark, boolean synced) implements Input {}
+    record Start(int id, long epoch, RecordLog log, long mark, boolean synced, boolean ahead) implements Input {}
 
     /** The broker applies metadata up to this image. */
     record Learn(int image) implements Input {}

@@ -45,7 +45,8 @@ final class Story {
         line("# " + outcome.breach());
         line("# Found by exploration with " + bounds);
         line("");
-        line("cluster brokers=[1,2,3] lag=" + Broker.LAG_MS + (bounds.get("fsync") == 1 ? " fsync=true" : ""));
+        line("cluster brokers=[1,2,3] lag=" + Broker.LAG_MS + (bounds.get("fsync") == 1 ? " fsync=true" : "")
+                + (bounds.get("ahead") == 1 ? " ahead=true" : ""));
         line("topic replicas=[1,2,3] min=" + bounds.get("min") + " isr=" + list(bounds.isr()));
         line("learn all");
         int[] state = cluster.first();

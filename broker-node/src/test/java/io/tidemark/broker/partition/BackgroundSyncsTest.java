@@ -196,7 +196,7 @@ class BackgroundSyncsTest {
     /** Lets the leader answer a fetch with one batch. */
     private void fetch(PartitionHost host, long highWatermark) {
         FollowingPartition following = fetchers.following;
-        long offset = following.position().offset();
+        long offset = following.position(false).offset();
         ByteBuffer bytes = new WrittenBatch(RECORDS, answers).validated(settings, offset, 1);
         List<ReplicaEvent.FetchedBatch> batches =
                 List.of(new ReplicaEvent.FetchedBatch(offset, offset + RECORDS - 1, 1, 0, bytes.remaining()));
@@ -396,16 +396,16 @@ class BackgroundSyncsTest {
             fetch(host, 3 * RECORDS);
         }
         long end = host.log().logEndOffset();
-        assertThat(fetchers.following.position()).isNull();
+        assertThat(fetchers.following.position(false)).isNull();
         pass(3);
-        assertThat(fetchers.following.position()).isNull();
+        assertThat(fetchers.following.position(false)).isNull();
 
         fetchers.moves = 0;
         flushes.resume();
         pass(3);
 
         assertThat(fetchers.moves).as("the fetcher is notified").isPositive();
-        assertThat(fetchers.following.position().offset()).isEqualTo(end);
+        assertThat(fetchers.following.position(false).offset()).isEqualTo(end);
         assertThat(afterLossOfPower().logEndOffset()).isEqualTo(end);
     }
 
@@ -414,14 +414,14 @@ class BackgroundSyncsTest {
     void addedReplicaWaitsOnlyOnce() {
         PartitionHost host = host(followed(1, List.of(2), List.of(1)));
         fetch(host, RECORDS);
-        assertThat(fetchers.following.position()).isNull();
+        assertThat(fetchers.following.position(false)).isNull();
         pass(3);
 
         flushes.hang = true;
         fetch(host, 2 * RECORDS);
         fetch(host, 4 * RECORDS);
         fetch(host, 4 * RECORDS);
-        assertThat(fetchers.following.position()).isNotNull();
+        assertThat(fetchers.following.position(false)).isNotNull();
     }
 
     @ParameterizedTest

@@ -29,6 +29,9 @@ final class Cluster {
     /** True for {@code log.durability=fsync}: records count only after the verb {@code sync}. */
     boolean synced;
 
+    /** True if followers fetch further records while they sync (B50). */
+    boolean ahead;
+
     static PartitionId partition(int number) {
         return new PartitionId(TOPIC, number);
     }

@@ -2,6 +2,7 @@ package io.tidemark.broker.scenario;
 
 import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.broker.core.replica.LeaderProbe;
 import io.tidemark.broker.core.replica.OffsetQuery;
 import io.tidemark.broker.core.replica.ReadVerdict;
 import io.tidemark.broker.core.replica.ReplicaEvent;
@@ -53,7 +54,7 @@ final class Fetches {
     /** The follower's next fetch; null if it does not fetch now. */
     private SentFetch next(int broker, int partition) {
         Copy follower = cluster.process(broker).copy(partition);
-        FetchPosition position = follower.replica().fetchPosition(new MonoTime(cluster.now()));
+        FetchPosition position = follower.replica().fetchPosition(new MonoTime(cluster.now()), cluster.ahead);
         if (position == null) {
             cluster.out().say("%d does not fetch now", broker);
         }
@@ -123,14 +124,7 @@ final class Fetches {
         Copy leader = process.copy(fetch.follower.replica().id().partition());
         SessionClock clock = process.clockOf(session);
         clock.fetched(cluster.now(), session.brokerEpoch());
-        Fetch request = new Fetch.OfFollower(
-                session.follower(),
-                position.leaderEpoch(),
-                position.offset(),
-                position.lastFetchedEpoch(),
-                position.logStart(),
-                clock,
-                true);
+        Fetch request = LeaderProbe.fetchAt(session.follower(), position, clock);
         ReadVerdict[] found = new ReadVerdict[1];
         List<String> said = cluster.out().during(() -> found[0] = leader.read(request));
         cluster.out()
@@ -144,16 +138,13 @@ final class Fetches {
     private String answer(SentFetch fetch, Copy leader, ReadVerdict read, int most) {
         FetchPosition position = fetch.position;
         if (read instanceof ReadVerdict.Allowed allowed) {
-            fetch.batches = leader.read(position.offset(), allowed.limit(), most);
-            fetch.answer = answer(
-                    position,
-                    ErrorCode.NONE,
-                    EpochAndOffset.UNDEFINED,
-                    allowed.highWatermark(),
-                    allowed.logStart(),
-                    fetch.batches);
-            return RecordText.of(fetch.batches) + " HW=" + allowed.highWatermark()
-                    + (allowed.logStart() > 0 ? " start=" + allowed.logStart() : "");
+            return records(fetch, position, leader, allowed, most);
+        }
+        if (read instanceof ReadVerdict.Continues next) {
+            FetchPosition behind = new FetchPosition(position.leader(), position.leaderEpoch(), next.from(), -1, 0, 0);
+            return next.allowed().mayWait()
+                    ? records(fetch, position, leader, next.allowed(), 0)
+                    : records(fetch, behind, leader, next.allowed(), most);
         }
         fetch.batches = List.of();
         if (read instanceof ReadVerdict.Diverges diverges) {
@@ -169,6 +160,21 @@ final class Fetches {
         ErrorCode error = ((ReadVerdict.Refused) read).error();
         fetch.answer = answer(position, error, EpochAndOffset.UNDEFINED, -1, -1, List.of());
         return error.name();
+    }
+
+    /** Builds an answer with the records from that position on, and returns it as text. */
+    private static String records(
+            SentFetch fetch, FetchPosition from, Copy leader, ReadVerdict.Allowed allowed, int most) {
+        fetch.batches = leader.read(from.offset(), allowed.limit(), most);
+        fetch.answer = answer(
+                from,
+                ErrorCode.NONE,
+                EpochAndOffset.UNDEFINED,
+                allowed.highWatermark(),
+                allowed.logStart(),
+                fetch.batches);
+        return RecordText.of(fetch.batches) + " HW=" + allowed.highWatermark()
+                + (allowed.logStart() > 0 ? " start=" + allowed.logStart() : "");
     }
 
     private static ReplicaEvent.FetchAnswered answer(

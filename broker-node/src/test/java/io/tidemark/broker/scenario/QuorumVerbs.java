@@ -36,6 +36,7 @@ final class QuorumVerbs {
     void cluster(Command command) {
         cluster.limits(command.number("lag", 30_000), command.number("lease", -1));
         cluster.synced = command.option("fsync", "false").equals("true");
+        cluster.ahead = cluster.synced && command.option("ahead", "false").equals("true");
         command.required("brokers");
         List<Integer> fenced = command.listOption("fenced", List.of());
         Quorum quorum = cluster.quorum();

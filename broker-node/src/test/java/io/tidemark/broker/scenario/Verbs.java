@@ -19,7 +19,7 @@ final class Verbs {
     }
 
     private void setUpAndMetadata(QuorumVerbs quorum, Cluster cluster) {
-        verb("cluster", 0, 0, quorum::cluster, "brokers", "lag", "lease", "fenced", "fsync");
+        verb("cluster", 0, 0, quorum::cluster, "brokers", "lag", "lease", "fenced", "fsync", "ahead");
         verb(
                 "topic",
                 0,

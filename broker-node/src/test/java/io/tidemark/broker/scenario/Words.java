@@ -62,7 +62,8 @@ final class Words {
 
     static String of(FetchPosition position) {
         return "LE=" + position.leaderEpoch() + " " + LeaderProbe.offset(position)
-                + (position.lastFetchedEpoch() < 0 ? " after nothing" : " after @" + position.lastFetchedEpoch());
+                + (position.lastFetchedEpoch() < 0 ? " after nothing" : " after @" + position.lastFetchedEpoch())
+                + (position.writtenEnd() > position.offset() ? " written " + position.writtenEnd() : "");
     }
 
     static String of(IsrProposal proposal) {

@@ -1,17 +1,23 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.api.records.RecordBytes;
+import io.tidemark.broker.core.replica.FetchAhead;
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.net.peer.PeerCallback;
 import io.tidemark.broker.net.peer.PeerLink;
 import io.tidemark.broker.net.peer.PeerResponse;
+import io.tidemark.broker.partition.traffic.AheadField;
+import io.tidemark.broker.partition.traffic.OverlapFields;
+import io.tidemark.model.metadata.MetadataLevel;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
@@ -96,6 +102,9 @@ final class SimLink implements PeerLink {
             return;
         }
         pending.add(waiting);
+        if (request instanceof FetchRequest fetch) {
+            checkWrittenEnds(fetch);
+        }
         Network.Fate drawn = sim.network().fate(from.id(), to, request.apiKey());
         Network.Fate fate = drawn == Network.Fate.TWICE ? Network.Fate.DELIVERED : drawn;
         if (fate == Network.Fate.DELIVERED && isLateMarker(request)) {
@@ -121,6 +130,22 @@ final class SimLink implements PeerLink {
                 end("request timeout");
             }
         });
+    }
+
+    /** B50. */
+    private void checkWrittenEnds(FetchRequest fetch) {
+        for (FetchRequestData.FetchTopic topic : fetch.data().topics()) {
+            for (FetchRequestData.FetchPartition row : topic.partitions()) {
+                long writtenEnd = AheadField.writtenEnd(row);
+                if (writtenEnd != FetchAhead.OFF && sim.plan().metadataLevel() < MetadataLevel.FETCH_AHEAD) {
+                    throw new Violation(
+                            "B50", "broker " + from.id() + " fetches ahead at a lower metadata level: " + row);
+                }
+                if (writtenEnd > row.fetchOffset()) {
+                    sim.checks().care.seen.add("a follower fetches ahead");
+                }
+            }
+        }
     }
 
     private boolean isLateMarker(AbstractRequest request) {
@@ -176,7 +201,21 @@ final class SimLink implements PeerLink {
                 return;
             }
             first.done = true;
+            if (first.response instanceof FetchResponse fetch) {
+                noteContinuedRows(fetch);
+            }
             first.callback.answered(new Response(first.response));
+        }
+    }
+
+    /** RK11, B50. */
+    private void noteContinuedRows(FetchResponse fetch) {
+        for (FetchResponseData.FetchableTopicResponse topic : fetch.data().responses()) {
+            for (FetchResponseData.PartitionData row : topic.partitions()) {
+                if (OverlapFields.offset(row, -1) >= 0 && row.records().sizeInBytes() > 0) {
+                    sim.checks().care.seen.add("a follower gets records behind unacknowledged ones");
+                }
+            }
         }
     }
 

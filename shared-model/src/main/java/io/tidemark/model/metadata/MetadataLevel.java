@@ -60,6 +60,9 @@ public final class MetadataLevel {
     /** Racks whatever their spelling, hosts in place of racks, and the default of {@code min.insync.racks} (RK12, RK13). */
     public static final int SAFE_RACKS = 7;
 
+    /** The written end in the fetch of a follower that syncs (B50). */
+    public static final int FETCH_AHEAD = 7;
+
     private MetadataLevel() {}
 
     /** True if a cluster of that level cannot run before a migration. A new cluster has level 0 until its first entry. */

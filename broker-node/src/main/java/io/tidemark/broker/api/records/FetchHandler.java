@@ -2,11 +2,13 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.RowLimit;
+import io.tidemark.broker.core.replica.FetchAhead;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.core.replica.FetchSessions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.AheadField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.model.TopicId;
@@ -252,7 +254,8 @@ public final class FetchHandler implements ApiHandler {
                                 partition.currentLeaderEpoch(),
                                 partition.lastFetchedEpoch(),
                                 partition.logStartOffset(),
-                                follower ? CompactionFields.settledTo(partition) : 0)));
+                                follower ? CompactionFields.settledTo(partition) : 0,
+                                follower ? AheadField.writtenEnd(partition) : FetchAhead.OFF)));
             }
         }
         return rows;

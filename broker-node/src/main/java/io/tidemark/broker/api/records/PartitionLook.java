@@ -130,7 +130,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         this.record = record;
         this.watch = watch;
         this.mayPassOver = mayPassOver;
-        this.sentTo = fetch.overlaps() ? partition.sentTo() : 0;
+        this.sentTo = partition.sentTo(fetch.overlaps());
     }
 
     // ---- on the loop of the connection ----
@@ -274,7 +274,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             host.receive(new ReplicaEvent.Watch(
                     fetch.reader().token(), fetch.reader().session().isFollower()));
         }
-        // A follower whose records are on their way repeats its offset without having refused them.
+        // A follower whose records are on their way or unsynced repeats its offset without having refused them.
         if (record && sentTo <= want.offset()) {
             host.damage().asked(client(), want.offset());
         }
@@ -301,7 +301,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
                     want.settledTo(),
                     session.clock(),
                     record,
-                    sentTo);
+                    sentTo,
+                    want.fetchesAhead());
         }
         return new Fetch.OfConsumer(
                 want.leaderEpoch(),

@@ -17,7 +17,9 @@ public sealed interface Fetch {
      * @param settledTo the follower's settled offset (G1.31)
      * @param clock of the follower's session, on which this fetch is recorded already
      * @param record false if a waiting fetch reads again: the follower's progress is not recorded a second time (R4.10)
-     * @param sentTo the end of the records that are still on their way to the follower; 0 if there are none (RK11)
+     * @param sentTo the end of the records that are on their way to the follower (RK11), or that it has written and not
+     *     synced (B50); 0 if there are none
+     * @param ahead true if the follower takes records while it syncs earlier ones (B50)
      */
     record OfFollower(
             int replicaId,
@@ -28,7 +30,8 @@ public sealed interface Fetch {
             long settledTo,
             SessionClock clock,
             boolean record,
-            long sentTo)
+            long sentTo,
+            boolean ahead)
             implements Fetch {
         /** Creates a fetch of a follower that has settled nothing, and has no records on their way. */
         public OfFollower(
@@ -39,12 +42,12 @@ public sealed interface Fetch {
                 long logStart,
                 SessionClock clock,
                 boolean record) {
-            this(replicaId, leaderEpoch, offset, lastFetchedEpoch, logStart, 0, clock, record, 0);
+            this(replicaId, leaderEpoch, offset, lastFetchedEpoch, logStart, 0, clock, record, 0, false);
         }
 
         /** Returns this fetch at that offset, without an epoch to compare. */
         OfFollower at(long other) {
-            return new OfFollower(replicaId, leaderEpoch, other, -1, logStart, settledTo, clock, record, 0);
+            return new OfFollower(replicaId, leaderEpoch, other, -1, logStart, settledTo, clock, record, 0, false);
         }
     }
 

@@ -151,13 +151,20 @@ public final class FetchSession {
             readTo = nextOffset;
         }
 
-        public long sentTo() {
-            return sentTo;
+        /**
+         * See {@link Fetch.OfFollower#sentTo}.
+         *
+         * @param overlaps true if the follower's fetches overlap (RK11)
+         */
+        public long sentTo(boolean overlaps) {
+            return overlaps || want.fetchesAhead() ? Math.max(sentTo, want.writtenEnd()) : 0;
         }
 
-        /** True if the reader's next position acknowledges only a part of the records that it was sent (RK11). */
+        /** True if the reader's next position has only a part of the records that it was sent (RK11, B50). */
         private boolean awaitsMoreAt(Want next) {
-            return next.leaderEpoch() == want.leaderEpoch() && next.offset() >= want.offset() && next.offset() < sentTo;
+            return next.leaderEpoch() == want.leaderEpoch()
+                    && next.received() >= want.received()
+                    && next.received() < sentTo;
         }
 
         public void sent(long highWatermark, long stableOffset, long logStart) {
@@ -228,9 +235,28 @@ public final class FetchSession {
         }
     }
 
-    /** A reader's position in one partition. */
+    /**
+     * A reader's position in one partition.
+     *
+     * @param writtenEnd see {@link FetchPosition#writtenEnd}
+     */
     public record Want(
-            long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch, long logStart, long settledTo) {}
+            long offset,
+            int maxBytes,
+            int leaderEpoch,
+            int lastFetchedEpoch,
+            long logStart,
+            long settledTo,
+            long writtenEnd) {
+        public boolean fetchesAhead() {
+            return writtenEnd != FetchAhead.OFF;
+        }
+
+        /** Returns the end of the records that the reader has, synced or not. */
+        private long received() {
+            return Math.max(offset, writtenEnd);
+        }
+    }
 
     /** A row of a request: a partition to add, or a new position in a known one. */
     public record Row(Name name, Want want) {}
@@ -364,12 +390,17 @@ public final class FetchSession {
 
     /** A new position ends the wait for an acknowledgement, unless further records are on their way to the reader. */
     private void acknowledge(Partition partition, Want next) {
-        if (inFlight < 0 || !partition.awaitsMoreAt(next)) {
+        if (!streams(next) || next.writtenEnd() == FetchAhead.AGAIN || !partition.awaitsMoreAt(next)) {
             partition.sentTo = 0;
             unread.remove(partition);
-        } else if (next.offset() > partition.want.offset()) {
+        } else if (next.received() > partition.want.received()) {
             partition.unreadFor = 0;
         }
+    }
+
+    /** True if a reader at this position takes records that follow those on their way to it. */
+    private boolean streams(Want want) {
+        return inFlight >= 0 || want.fetchesAhead();
     }
 
     /** Returns an estimate of the heap that this session takes. */
@@ -403,7 +434,7 @@ public final class FetchSession {
      */
     public void unread(Partition partition) {
         // Further records must not hide that the follower has dropped the first ones.
-        if (unread.add(partition) || inFlight < 0) {
+        if (unread.add(partition) || !streams(partition.want)) {
             partition.unreadFor = 0;
         }
     }

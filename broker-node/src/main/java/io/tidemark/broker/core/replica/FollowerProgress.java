@@ -160,7 +160,7 @@ final class FollowerProgress {
     }
 
     /**
-     * Also records a fetch that overlaps others (RK11). Under steady load its offset is a round trip old, and never reaches
+     * Also records a fetch that overlaps others (RK11) or a sync (B50). Under steady load its offset is old, and never reaches
      * the leader's end at the previous fetch. So an earlier end is kept until the follower has reached it.
      */
     void overlaps(long offset, long leaderEnd, long nowMs) {

@@ -18,6 +18,7 @@ import java.util.Map;
  *   (start)     --compacted log is incomplete--------&gt; Truncating (G1.37)
  *   (start)     --a mirror copies the partition------&gt; Fetching beyond the end, until the logs agree (M10)
  *   Fetching    --answer with records----------------&gt; Fetching at the new end (R6.11, R6.15)
+ *   Fetching    --records while others are unsynced--&gt; Fetching; they are dropped unless they only append (B50)
  *   Fetching    --the leader has purged too far------&gt; Truncating fully (G1.33)
  *   Fetching    --answer diverges--------------------&gt; Truncating (R6.30, B27)
  *   Fetching    --the same, this log should lead-----&gt; Fetching with a claim, once (B26)
@@ -45,6 +46,7 @@ final class Following extends Role {
     private static final long BEYOND = 1L << 62;
 
     private final ReplicaSettings settings;
+    private final FetchAhead ahead;
     private PartitionState state;
     private Phase phase = Phase.FETCHING;
 
@@ -59,8 +61,8 @@ final class Following extends Role {
 
     private long toldMs = FollowerProgress.NEVER;
     /**
-     * High watermark and log start of the answer that is being appended, adopted once its records are written (R3.20,
-     * R3.25).
+     * High watermark and log start of the last answer, adopted as far as the records count (R3.20, R3.25). Both are -1
+     * once all records count.
      */
     private long leaderMark = -1;
 
@@ -90,6 +92,7 @@ final class Following extends Role {
     Following(ReplicaSettings settings, LogView log, Watchers watchers, PartitionState state) {
         super(log, watchers);
         this.settings = settings;
+        this.ahead = new FetchAhead(log);
         this.state = state;
         this.comparing = MirroredLog.is(state) && log.end() > 0;
     }
@@ -129,8 +132,13 @@ final class Following extends Role {
     }
 
     /** Position of the next fetch; null while none may be sent. */
-    FetchPosition position(long nowMs) {
-        if (phase != Phase.FETCHING || nowMs < delayedUntilMs || log.stagedEnd() != log.end()) {
+    FetchPosition position(long nowMs, boolean mayFetchAhead) {
+        if (phase != Phase.FETCHING || nowMs < delayedUntilMs) {
+            return null;
+        }
+        long writtenEnd =
+                mayFetchAhead && !fetchMayWait() && askedOffset() == log.end() ? ahead.writtenEnd() : FetchAhead.OFF;
+        if (writtenEnd == FetchAhead.OFF && !log.allCounts()) {
             return null;
         }
         int epoch = claim == null ? log.epochs().latestEpoch() : claimEpoch;
@@ -140,7 +148,8 @@ final class Following extends Role {
                 askedOffset(),
                 comparing && epoch < 0 ? state.leaderEpoch() : epoch,
                 log.storedStart(),
-                log.settlement().settledTo());
+                log.settlement().settledTo(),
+                writtenEnd);
     }
 
     @Override
@@ -194,13 +203,41 @@ final class Following extends Role {
     }
 
     void fetchAnswered(ReplicaEvent.FetchAnswered answer, long nowMs, Effects effects) {
-        // R6.10: accept only the answer to the current fetch, and only once.
-        if (phase != Phase.FETCHING
-                || answer.leaderEpoch() != state.leaderEpoch()
-                || answer.offset() != askedOffset()
-                || log.stagedEnd() != log.end()) {
+        if (answer.leaderEpoch() != state.leaderEpoch()) {
             return;
         }
+        // R6.10: accept only the answer to the current fetch, and only once.
+        if (phase == Phase.FETCHING && (log.allCounts() ? answer.offset() == askedOffset() : onlyAppends(answer))) {
+            take(answer, nowMs, effects);
+            ahead.dropped(hasUnstaged(answer));
+        } else if (!isRead(answer) || hasUnstaged(answer)) {
+            ahead.dropped(true);
+        }
+    }
+
+    /**
+     * B50: true if the answer may be taken while earlier records wait for their sync. Any other answer could truncate the
+     * log, or change its completeness or settlement.
+     */
+    private boolean onlyAppends(ReplicaEvent.FetchAnswered answer) {
+        List<ReplicaEvent.FetchedBatch> batches = answer.batches();
+        return isRead(answer)
+                && answer.offset() == log.stagedEnd()
+                && (batches.isEmpty()
+                        || batches.getFirst().baseOffset() >= log.stagedEnd()
+                                && batches.getFirst().epoch() >= log.epochs().latestEpoch()
+                                && completeFrom(answer) <= log.end());
+    }
+
+    private static boolean isRead(ReplicaEvent.FetchAnswered answer) {
+        return answer.error() == ErrorCode.NONE && answer.diverging().isUndefined();
+    }
+
+    private boolean hasUnstaged(ReplicaEvent.FetchAnswered answer) {
+        return !answer.batches().isEmpty() && answer.batches().getLast().lastOffset() >= log.stagedEnd();
+    }
+
+    private void take(ReplicaEvent.FetchAnswered answer, long nowMs, Effects effects) {
         switch (answer.error()) {
             case NONE -> {
                 toldMark = answer.highWatermark();
@@ -309,19 +346,19 @@ final class Following extends Role {
                             ? new Effect.StageRest(first.from(), to, epoch, log.stagedEnd())
                             : new Effect.StageFetched(first.from(), to, epoch));
             log.stage(last + 1);
+            ahead.staged(to - first.from());
             askFrom = -1;
         }
         leaderMark = answer.highWatermark();
         leaderStart = answer.logStart();
-        if (log.stagedEnd() == log.end()) {
+        if (batches.isEmpty() || log.allCounts()) {
             adoptLeaderMark(effects);
         }
     }
 
     /** G1.33: prepares the log for compacted batches. Returns false if it has to start over instead. */
     private boolean admitted(ReplicaEvent.FetchAnswered answer, Effects effects) {
-        // Every leader of a copy gets the records for which its source has removed others (M12).
-        long completeFrom = state.copy().copied() ? answer.compacted().completeFrom() : completeFrom(answer);
+        long completeFrom = completeFrom(answer);
         if (completeFrom <= log.end()) {
             return true;
         }
@@ -349,8 +386,12 @@ final class Following extends Role {
     }
 
     /** G1.37: a leader that does not tell has removed records only for later ones below its high watermark. */
-    private static long completeFrom(ReplicaEvent.FetchAnswered answer) {
+    private long completeFrom(ReplicaEvent.FetchAnswered answer) {
         long told = answer.compacted().completeFrom();
+        if (state.copy().copied()) {
+            // Every leader of a copy gets the records for which its source has removed others (M12).
+            return told;
+        }
         for (int i = 0; told == 0 && i < answer.batches().size(); i++) {
             if (answer.batches().get(i).shape() == Shape.THINNED) {
                 return answer.highWatermark();
@@ -362,9 +403,9 @@ final class Following extends Role {
     @Override
     void written(long end, long nowMs, Effects effects) {
         log.written(end);
-        if (end == log.stagedEnd()) {
-            adoptLeaderMark(effects);
-        }
+        ahead.synced();
+        // A follower that fetches ahead under steady load always has unsynced records, so this cannot wait for all.
+        adoptLeaderMark(effects);
     }
 
     private void adoptLeaderMark(Effects effects) {
@@ -376,12 +417,14 @@ final class Following extends Role {
                 watchers.markMoved(effects);
             }
         }
-        if (copiedTo == 0 && isAdded() && hasReachedLeader()) {
-            copiedTo = log.end();
-        }
         raiseLogStart(leaderStart, effects);
-        leaderMark = -1;
-        leaderStart = -1;
+        if (log.allCounts()) {
+            if (copiedTo == 0 && isAdded() && hasReachedLeader()) {
+                copiedTo = log.end();
+            }
+            leaderMark = -1;
+            leaderStart = -1;
+        }
     }
 
     private void raiseLogStart(long start, Effects effects) {
@@ -467,7 +510,7 @@ final class Following extends Role {
     /** Starts over at the leader's first segment, because the records before it are only in the cold tier (H10). */
     @Override
     void baseOffered(ReplicaEvent.BaseOffered base, TierPointer pointer, Effects effects) {
-        if (phase == Phase.FETCHING && log.stagedEnd() == log.end() && log.end() < base.offset()) {
+        if (phase == Phase.FETCHING && log.allCounts() && log.end() < base.offset()) {
             phase = Phase.TRUNCATING;
             askFrom = -1;
             effects.say(

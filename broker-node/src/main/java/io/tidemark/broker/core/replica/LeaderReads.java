@@ -75,7 +75,7 @@ final class LeaderReads {
         return (view != null && view.epoch() > epoch) || follower.fetchesAsLaterThan(epoch);
     }
 
-    /** A follower reads all that is written, synced or not (B16), and gets no record twice (RK11). */
+    /** A follower reads all that is written, synced or not (B16), and gets no record twice (RK11, B50). */
     ReadVerdict allowed(Fetch.OfFollower fetch) {
         ReadVerdict.Allowed allowed = new ReadVerdict.Allowed(
                 log.writtenEnd(),

@@ -91,6 +91,11 @@ final class LogView {
         return stagedEnd;
     }
 
+    /** True if no record waits for its write or its sync. */
+    boolean allCounts() {
+        return stagedEnd == end;
+    }
+
     long highWatermark() {
         return highWatermark;
     }

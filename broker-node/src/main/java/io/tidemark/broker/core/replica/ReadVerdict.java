@@ -12,7 +12,7 @@ public sealed interface ReadVerdict {
     record Allowed(long limit, long highWatermark, long stableOffset, long logStart, boolean mayWait)
             implements ReadVerdict {}
 
-    /** The follower may read, but the records up to {@code from} are on their way to it already (RK11). */
+    /** The follower may read, but the records up to {@code from} are on their way to it (RK11), or wait for its sync (B50). */
     record Continues(long from, Allowed allowed) implements ReadVerdict {}
 
     /** The reader's log diverges from this one (R4.5). */

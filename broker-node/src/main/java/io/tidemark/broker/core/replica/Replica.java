@@ -248,7 +248,14 @@ public final class Replica {
 
     /** The position of the next fetch from the leader; null if this replica does not follow, or must not fetch now. */
     public FetchPosition fetchPosition(MonoTime now) {
-        return role instanceof Following following && !damage.leaving() ? following.position(now.ms()) : null;
+        return fetchPosition(now, false);
+    }
+
+    /** @param mayFetchAhead true if fetching ahead {@link FetchAhead#pays}, and the leader can serve it (B50) */
+    public FetchPosition fetchPosition(MonoTime now, boolean mayFetchAhead) {
+        return role instanceof Following following && !damage.leaving()
+                ? following.position(now.ms(), mayFetchAhead)
+                : null;
     }
 
     /** True while a reassignment adds this replica. */

@@ -148,7 +148,7 @@ public abstract sealed class Role permits Idle, Preparing, Leading, Following {
         return 0;
     }
 
-    /** True if this replica follows, and can fetch again once its last fetch is written and synced (B16). */
+    /** True if this replica follows, and has fetched records that are not written and synced yet (B16). */
     public boolean fetchWaitsForSync() {
         return false;
     }

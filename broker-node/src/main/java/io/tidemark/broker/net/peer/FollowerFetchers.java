@@ -6,6 +6,7 @@ import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.loop.LoopFetchers;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /** Fetches for the follower partitions of one loop. The loops of a thread share a connection to each leader. */
 public final class FollowerFetchers implements LoopFetchers {
@@ -52,11 +54,21 @@ public final class FollowerFetchers implements LoopFetchers {
     /** @param links opens a connection to a broker; if connecting fails, the requests sent on it fail */
     public FollowerFetchers(
             PartitionLoop loop, Function<Endpoint, PeerLink> links, Supplier<ClusterImage> image, Settings settings) {
+        this(loop, links, image, settings, LogDirectory::syncMicros);
+    }
+
+    /** @param syncMicros returns the usual time of a small sync in a directory; 0 if that is unknown */
+    public FollowerFetchers(
+            PartitionLoop loop,
+            Function<Endpoint, PeerLink> links,
+            Supplier<ClusterImage> image,
+            Settings settings,
+            ToLongFunction<LogDirectory> syncMicros) {
         this.loop = loop;
         this.links = links;
         this.image = image;
         this.settings = settings;
-        this.own = new LeaderFetches(loop, links, this::endpointOf, settings);
+        this.own = new LeaderFetches(loop, links, this::endpointOf, new AheadGate(image, syncMicros), settings);
         this.shared = own;
         this.comparisons = new LastComparisons(loop, image, new PeerLinks(image, settings.listener(), links));
     }

@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Slices;
+import io.tidemark.broker.partition.traffic.AheadField;
 import io.tidemark.broker.partition.traffic.BacklogField;
 import io.tidemark.broker.partition.traffic.BaseField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
@@ -51,7 +52,7 @@ import org.slf4j.event.Level;
  * new position (because it has just begun to follow, or has synced the first batch of an epoch, R5.24). A second
  * request sends that position at once and makes the leader answer the first. Otherwise the records that this partition
  * has written would stay unacknowledged meanwhile. While a leader in a far site sends records, more requests overlap
- * (RK11).
+ * (RK11). A partition that fetches ahead gets a new position with each write and with each sync (B50).
  */
 final class LeaderFetch {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderFetch.class);
@@ -68,6 +69,7 @@ final class LeaderFetch {
     private final PartitionLoop loop;
     private final Function<Endpoint, PeerLink> links;
     private final IntFunction<Endpoint> endpoints;
+    private final AheadGate gate;
     private final FollowerFetchers.Settings settings;
     private final FetchThrottle throttle;
     private final Map<PartitionId, FollowingPartition> partitions = new LinkedHashMap<>();
@@ -110,12 +112,14 @@ final class LeaderFetch {
             PartitionLoop loop,
             Function<Endpoint, PeerLink> links,
             IntFunction<Endpoint> endpoints,
+            AheadGate gate,
             FollowerFetchers.Settings settings,
             FetchThrottle throttle) {
         this.leader = leader;
         this.loop = loop;
         this.links = links;
         this.endpoints = endpoints;
+        this.gate = gate;
         this.settings = settings;
         this.throttle = throttle;
         this.recordsAtMs = loop.now().ms();
@@ -162,7 +166,7 @@ final class LeaderFetch {
         if (closed || delivering || nowMs < notBeforeMs || inFlight > 0 && !anotherIsDue(nowMs)) {
             return;
         }
-        if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition(false)) {
+        if (inFlight == 0 && nowMs < syncPatienceEndsMs && anyWaitsForSync() && !anyNewPosition(false)) {
             // A request now would take the syncing partitions out of the session, and a second one would have to
             // bring them back.
             if (syncTimer == null) {
@@ -235,20 +239,28 @@ final class LeaderFetch {
         overlapTimer = loop.at(overlap.nextMs(), () -> {});
     }
 
-    private boolean anySyncing() {
+    /** B50: without a session, a fetch that waits at the leader would hold back the acknowledgement of a sync. */
+    private FetchPosition positionOf(FollowingPartition partition) {
+        return partition.position(!session.refused() && gate.isOpenFor(partition));
+    }
+
+    private boolean anyWaitsForSync() {
         for (FollowingPartition partition : moved) {
-            if (partition.syncing()) {
+            if (partition.syncing() && positionOf(partition) == null) {
                 return true;
             }
         }
         return false;
     }
 
-    /** @param ofSynced false to leave out the partitions that sync each write: their syncs end at about the same time */
+    /** @param ofSynced false to leave out the partitions that wait for each sync: their syncs end at about the same time */
     private boolean anyNewPosition(boolean ofSynced) {
         for (FollowingPartition partition : moved) {
-            FetchPosition position = ofSynced || !partition.syncsEachWrite() ? partition.position() : null;
-            if (position != null && position.leader() == leader && !session.knows(partition.id(), position)) {
+            FetchPosition position = positionOf(partition);
+            if (position != null
+                    && position.leader() == leader
+                    && (ofSynced || !partition.syncsEachWrite() || position.fetchesAhead())
+                    && !session.knows(partition.id(), position)) {
                 return true;
             }
         }
@@ -257,9 +269,9 @@ final class LeaderFetch {
 
     private void name(FollowingPartition partition, Map<TopicId, FetchRequestData.FetchTopic> rows, long nowMs) {
         PartitionId id = partition.id();
-        FetchPosition position = partition.position();
+        FetchPosition position = positionOf(partition);
         if (position == null || position.leader() != leader) {
-            session.leave(id);
+            session.pause(id, inFlight > 0);
             long due = partition.deadlineMs();
             if (due != Long.MAX_VALUE) {
                 loop.at(Math.max(due, nowMs + 1), () -> again(partition));
@@ -275,19 +287,19 @@ final class LeaderFetch {
             return;
         }
         session.tell(id, position, inFlight > 0);
+        FetchRequestData.FetchPartition row = new FetchRequestData.FetchPartition()
+                .setPartition(id.partition())
+                .setCurrentLeaderEpoch(position.leaderEpoch())
+                .setFetchOffset(position.offset())
+                .setLastFetchedEpoch(position.lastFetchedEpoch())
+                .setLogStartOffset(position.logStart())
+                .setPartitionMaxBytes(maxBytes);
+        AheadField.add(CompactionFields.withSettledTo(row, position.settledTo()), position.writtenEnd());
         rows.computeIfAbsent(
                         id.topicId(),
                         topic -> new FetchRequestData.FetchTopic().setTopicId(new Uuid(topic.high(), topic.low())))
                 .partitions()
-                .add(CompactionFields.withSettledTo(
-                        new FetchRequestData.FetchPartition()
-                                .setPartition(id.partition())
-                                .setCurrentLeaderEpoch(position.leaderEpoch())
-                                .setFetchOffset(position.offset())
-                                .setLastFetchedEpoch(position.lastFetchedEpoch())
-                                .setLogStartOffset(position.logStart())
-                                .setPartitionMaxBytes(maxBytes),
-                        position.settledTo()));
+                .add(row);
     }
 
     /** A partition may have gone meanwhile and come back as another one, which is fetched for itself. */

@@ -18,6 +18,7 @@ final class LeaderFetches {
     private final PartitionLoop loop;
     private final Function<Endpoint, PeerLink> links;
     private final IntFunction<Endpoint> endpoints;
+    private final AheadGate gate;
     private final FollowerFetchers.Settings settings;
     private final FetchThrottle throttle;
     private final Map<Integer, LeaderFetch> leaders = new HashMap<>();
@@ -27,17 +28,19 @@ final class LeaderFetches {
             PartitionLoop loop,
             Function<Endpoint, PeerLink> links,
             IntFunction<Endpoint> endpoints,
+            AheadGate gate,
             FollowerFetchers.Settings settings) {
         this.loop = loop;
         this.links = links;
         this.endpoints = endpoints;
+        this.gate = gate;
         this.settings = settings;
         this.throttle = new FetchThrottle(loop, settings.partitionMaxBytes(), this::moved);
     }
 
     void add(FollowingPartition partition, int leader) {
-        LeaderFetch fetch =
-                leaders.computeIfAbsent(leader, id -> new LeaderFetch(id, loop, links, endpoints, settings, throttle));
+        LeaderFetch fetch = leaders.computeIfAbsent(
+                leader, id -> new LeaderFetch(id, loop, links, endpoints, gate, settings, throttle));
         following.put(partition, fetch);
         fetch.add(partition);
     }

@@ -71,6 +71,11 @@ final class LeaderSession {
         return id != 0;
     }
 
+    /** True if the leader keeps no session, so that no second request can end the wait of the first. */
+    boolean refused() {
+        return refused;
+    }
+
     /** Makes the next request open a new session and name all partitions. */
     void startOver() {
         id = 0;
@@ -136,9 +141,25 @@ final class LeaderSession {
         leaving.remove(partition);
         FetchPosition before = told.put(partition, position);
         if (second) {
-            toldBefore = toldBefore == null ? new HashMap<>() : toldBefore;
-            toldBefore.put(partition, before);
+            replaces(partition, before);
         }
+    }
+
+    private void replaces(PartitionId partition, FetchPosition before) {
+        toldBefore = toldBefore == null ? new HashMap<>() : toldBefore;
+        toldBefore.put(partition, before);
+    }
+
+    /**
+     * Like {@link #leave}, for a partition that has no position for the next request. One that fetches ahead still gets
+     * the answers to the requests in flight, because they continue its log (B50).
+     */
+    void pause(PartitionId partition, boolean second) {
+        FetchPosition before = told.get(partition);
+        if (second && before != null && before.fetchesAhead()) {
+            replaces(partition, before);
+        }
+        leave(partition);
     }
 
     /**

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
+import io.tidemark.broker.core.replica.FetchAhead;
 import io.tidemark.broker.net.RegionRecords;
+import io.tidemark.broker.partition.traffic.AheadField;
 import io.tidemark.broker.partition.traffic.OverlapFields;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A far follower keeps several fetches in flight, and the leader sends each record once (RK11). The test is the follower. */
+/** A far follower keeps several fetches in flight, and the leader sends each record once (RK11, B50). The test is the follower. */
 @Tag("core")
 class OverlappingFetchesTest extends HandDrivenBroker {
     private static final long UNNAMED = -1;
@@ -50,6 +52,10 @@ class OverlappingFetchesTest extends HandDrivenBroker {
 
     /** @param inFlight -1 for a follower whose fetches do not overlap */
     private FakeCall follow(long offset, int inFlight) {
+        return follow(offset, FetchAhead.OFF, inFlight);
+    }
+
+    private FakeCall follow(long offset, long writtenEnd, int inFlight) {
         Map<TopicPartition, FetchRequest.PartitionData> rows = offset == UNNAMED
                 ? Map.of()
                 : Map.of(
@@ -60,6 +66,9 @@ class OverlappingFetchesTest extends HandDrivenBroker {
                         FETCH_VERSION, 2, quorum.get().broker(2).epoch(), FOR_EVER_MS, 1, rows)
                 .metadata(new FetchMetadata(session, epoch++))
                 .build(FETCH_VERSION);
+        request.data()
+                .topics()
+                .forEach(named -> AheadField.add(named.partitions().getFirst(), writtenEnd));
         if (inFlight >= 0) {
             OverlapFields.addInFlight(request.data(), inFlight);
         }
@@ -145,6 +154,30 @@ class OverlappingFetchesTest extends HandDrivenBroker {
         assertThat(spare.answer).isNotDone();
 
         assertThat(offsets(follow(1, 4))).containsExactly(1L);
+    }
+
+    @Test
+    void acknowledgementThatCrossesAnAnswerRepeatsNothingForAFollowerThatFetchesAhead() throws IOException {
+        write();
+        write();
+        assertThat(offsets(follow(1, 2, -1))).containsExactly(2L);
+
+        FakeCall crossing = follow(2, 2, -1);
+        assertThat(highWatermark()).isEqualTo(2);
+        assertThat(crossing.answer).isNotDone();
+
+        write();
+        assertThat(offsets(crossing)).containsExactly(3L);
+        assertThat(OverlapFields.offset(row(crossing), 2)).isEqualTo(3);
+    }
+
+    @Test
+    void followerThatHasDroppedAnAnswerGetsItsRecordsAgainAtOnce() throws IOException {
+        write();
+        write();
+        follow(1, 2, -1);
+
+        assertThat(offsets(follow(2, FetchAhead.AGAIN, -1))).containsExactly(2L);
     }
 
     @Test

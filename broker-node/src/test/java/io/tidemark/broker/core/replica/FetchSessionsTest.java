@@ -24,7 +24,7 @@ class FetchSessionsTest {
     private final FetchSessions sessions = new FetchSessions(2, 3 * FetchSession.ROW_BYTES, () -> ++lastId);
 
     private static FetchSession.Row row(FetchSession.Name name, long offset) {
-        return new FetchSession.Row(name, new FetchSession.Want(offset, 1 << 20, 0, -1, 0, 0));
+        return new FetchSession.Row(name, new FetchSession.Want(offset, 1 << 20, 0, -1, 0, 0, FetchAhead.OFF));
     }
 
     /** Takes the partitions to read and resolves the name of each. */

@@ -1,5 +1,6 @@
 package io.tidemark.broker.core.replica;
 
+import io.tidemark.broker.core.replica.Fetch.OfFollower;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,5 +99,20 @@ public final class LeaderProbe {
                         .append(follower.brokerEpoch())
                         .append(follower.session() == null ? " without a session" : ""));
         return words + ", brokers " + replica.leading().brokers();
+    }
+
+    /** Returns the fetch that a leader gets from a follower at that position, which has no records on their way. */
+    public static OfFollower fetchAt(int follower, FetchPosition position, SessionClock clock) {
+        return new OfFollower(
+                follower,
+                position.leaderEpoch(),
+                position.offset(),
+                position.lastFetchedEpoch(),
+                position.logStart(),
+                position.settledTo(),
+                clock,
+                true,
+                Math.max(0, position.writtenEnd()),
+                position.fetchesAhead());
     }
 }

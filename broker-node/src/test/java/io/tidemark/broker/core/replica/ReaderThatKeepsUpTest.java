@@ -53,7 +53,7 @@ class ReaderThatKeepsUpTest {
     }
 
     private static List<FetchSession.Partition> ask(FetchSession session, long offset, int epoch) {
-        FetchSession.Want want = new FetchSession.Want(offset, 1 << 20, epoch, -1, -1, 0);
+        FetchSession.Want want = new FetchSession.Want(offset, 1 << 20, epoch, -1, -1, 0, FetchAhead.OFF);
         session.update(List.of(new FetchSession.Row(NAME, want)), List.of(), new ArrayList<>());
         return session.takeDirty();
     }
