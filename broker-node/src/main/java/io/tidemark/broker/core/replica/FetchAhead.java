@@ -35,9 +35,13 @@ public final class FetchAhead {
         this.log = log;
     }
 
-    /** @param syncMicros the usual time of a small sync on the follower's disk; 0 if unknown */
-    public static boolean pays(long syncMicros) {
-        return syncMicros > FAST_SYNC_MICROS;
+    /**
+     * A far follower needs this with any disk, or its leader could not send records behind those that are on their way (RK11).
+     *
+     * @param syncMicros the usual time of a small sync on the follower's disk; 0 if unknown
+     */
+    public static boolean pays(long syncMicros, long roundTripMs) {
+        return syncMicros > FAST_SYNC_MICROS || roundTripMs >= FetchOverlap.LEAST_ROUND_TRIP_MS;
     }
 
     /** Returns the written end for the next fetch, {@link #AGAIN} or {@link #OFF}. */

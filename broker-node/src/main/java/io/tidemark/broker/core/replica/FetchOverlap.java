@@ -7,7 +7,7 @@ package io.tidemark.broker.core.replica;
  */
 public final class FetchOverlap {
     /** A shorter wait is not worth the further requests. */
-    private static final long LEAST_ROUND_TRIP_MS = 10;
+    static final long LEAST_ROUND_TRIP_MS = 10;
 
     private static final int IN_A_ROUND_TRIP = 5;
 

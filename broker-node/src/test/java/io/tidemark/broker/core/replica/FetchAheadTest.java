@@ -70,7 +70,8 @@ class FetchAheadTest {
     @ParameterizedTest
     @CsvSource({"0, false", "500, false", "501, true", "10000, true"})
     void onlySlowSyncsAreWorthIt(long syncMicros, boolean pays) {
-        assertThat(FetchAhead.pays(syncMicros)).isEqualTo(pays);
+        assertThat(FetchAhead.pays(syncMicros, 9)).isEqualTo(pays);
+        assertThat(FetchAhead.pays(syncMicros, 10)).isTrue();
     }
 
     @Test
