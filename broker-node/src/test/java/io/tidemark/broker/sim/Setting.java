@@ -24,8 +24,8 @@ enum Setting {
     THINK_MS(400, chance -> chance.between(100, 700)),
     LAG_LIMIT_MS(3_000, chance -> chance.between(10, 60) * 100),
     SLOWEST_SYNC_MS(5, chance -> chance.between(1, 30)),
-    /** Brokers acknowledge only durable records, as by default, and have a {@link SimJournal}. Three of four seeds draw this. */
-    FSYNC(0, chance -> chance.oneIn(4) || !chance.oneIn(3) ? 1 : 0),
+    /** Brokers acknowledge only durable records. Three of four seeds that may leave keys unset have this, as by default. */
+    FSYNC(0, chance -> chance.oneIn(4) ? 1 : 0),
     SEGMENT_BYTES(1_024, chance -> chance.between(2, 16) << 7),
     FLUSH_BYTES(8 << 10, chance -> chance.between(2, 24) << 10),
     RETENTION_BYTES(-1, chance -> chance.oneIn(4) ? chance.between(4, 32) << 8 : -1),
@@ -110,10 +110,6 @@ enum Setting {
             // The balancer needs a spare broker.
             drawn.put(BROKERS, 4);
         }
-        if (mode == Schedule.Mode.LOSS && drawn.get(THINK_MS) % 3 != 0) {
-            // A loss of power takes no committed record from brokers that sync.
-            drawn.put(FSYNC, 0);
-        }
         if (mode == Schedule.Mode.SITES) {
             Sites.draw(drawn, features, chance.fork());
         }
@@ -127,6 +123,10 @@ enum Setting {
         }
         if (mayBeUnset) {
             leaveUnset(drawn, mode, features, chance.fork());
+            // The mode of loss needs brokers from which a loss of power takes committed records.
+            if (mode != Schedule.Mode.LOSS && !chance.fork().oneIn(3)) {
+                drawn.put(FSYNC, 1);
+            }
         }
         drawn.entrySet().removeIf(entry -> entry.getValue() == entry.getKey().usual);
         return drawn;
