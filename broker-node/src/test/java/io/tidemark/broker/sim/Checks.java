@@ -151,7 +151,9 @@ final class Checks implements Controllers.Observer {
         try {
             List<PartitionHost> changed = new ArrayList<>(0);
             for (PartitionLoop loop : loops) {
+                loop.leaving().forEach(process.machine().journal::afterTurn);
                 for (PartitionHost host : loop.hosts()) {
+                    process.machine().journal.afterTurn(host);
                     ReplicaChecks.Before then = before.remove(host);
                     if (!sim.brief() || hasChanged(host)) {
                         replicas.after(process, host, then);

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Checks that one machine's logs come back from a crash with all that was durable: J1 to J3, J7, J8 and J10. */
+/** Checks that one machine's logs come back from a crash with all that was durable: J1 to J4, J7, J8 and J10. */
 final class JournalChecks {
     /**
      * The durable part of a log at a crash.
@@ -31,7 +31,7 @@ final class JournalChecks {
      */
     private record Promise(Path root, long end, int lastEpoch, long written) {}
 
-    private record Place(Path root, long stamp) {}
+    private record Place(Path root, long stamp, long durableEnd) {}
 
     private final Machine machine;
     private final Map<PartitionId, Promise> promises = new HashMap<>();
@@ -63,10 +63,6 @@ final class JournalChecks {
             }
             Path root = host.directory().path();
             long end = log.durableEnd();
-            if (host.replica().logEnd() > end
-                    && machine.sim().profile().log().disk().synced()) {
-                breach("J3", host.name() + " counts up to " + host.replica().logEnd() + ", durable is " + end);
-            }
             if (end > log.recoveryPoint() && !DirectoryIdentity.hasJournal(identity(root))) {
                 breach(
                         "J10",
@@ -79,15 +75,53 @@ final class JournalChecks {
         }
     }
 
-    /** J7: a log that has moved to another disk has another stamp. */
+    /** Checks a log whose end, stamp or disk has changed, without waiting for a crash that would show the fault. */
     void afterTurn(PartitionHost host) {
-        Place now = new Place(host.directory().path(), host.log().journal().stamp());
+        SegmentLog log = host.log();
+        if (log == null || host.failed() || log.segmentCount() == 0) {
+            return;
+        }
+        if (host.replica().logEnd() > log.durableEnd()
+                && machine.sim().profile().log().disk().synced()
+                && (!host.paused() || host.whenGone() != null)) {
+            breach("J3", host.name() + " counts up to " + host.replica().logEnd() + ", durable is " + log.durableEnd());
+        }
+        if (host.paused() || log.journal().stamp() == StampNote.NONE) {
+            return;
+        }
+        Place now = new Place(host.directory().path(), log.journal().stamp(), log.durableEnd());
         Place before = places.put(host.id(), now);
-        if (before != null
-                && !before.root.equals(now.root)
-                && before.stamp == now.stamp
-                && now.stamp != StampNote.NONE) {
+        if (before != null && !before.root.equals(now.root) && before.stamp == now.stamp) {
             breach("J7", host.name() + " has kept its stamp in the move from " + before.root + " to " + now.root);
+        }
+        if (before != null && (now.durableEnd < before.durableEnd || now.durableEnd > Math.max(before.durableEnd, log.recoveryPoint()))) {
+            checkEntries(host, now);
+        }
+    }
+
+    /** The entries on the disk lead from the recovery point to the durable end, and none lies behind the log. */
+    private void checkEntries(PartitionHost host, Place place) {
+        long[] reached = {host.log().recoveryPoint()};
+        try (JournalContent content = read(machine.volume(place.root))) {
+            content.visit(host.id(), place.stamp, reached[0], entry -> {
+                reached[0] = entry.from() <= reached[0] ? entry.to() : reached[0];
+                return true;
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (reached[0] < place.durableEnd || reached[0] > host.log().logEndOffset()) {
+            breach(
+                    reached[0] < place.durableEnd ? "J4" : "J7",
+                    "a replay would end " + host.name() + " at " + reached[0] + ", not at " + place.durableEnd);
+        }
+    }
+
+    private static JournalContent read(Volume volume) {
+        try {
+            return new DirectoryFormat(volume.disk, volume.root).readJournal();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -142,10 +176,8 @@ final class JournalChecks {
     }
 
     static boolean hasEntries(Volume volume) {
-        try (JournalContent content = new DirectoryFormat(volume.disk, volume.root).readJournal()) {
+        try (JournalContent content = read(volume)) {
             return content.bytes() > 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -157,13 +189,19 @@ final class JournalChecks {
             volume.disk.lose(choice.oneIn(4) ? folder : folder.resolve(choice.of(machine.names(folder))));
         } else {
             choice.of(flips).run();
+            try (JournalContent content = read(volume)) {
+                if (content.damage().isEmpty()) {
+                    breach("J8", "a damaged frame in " + folder + " passes for the torn end");
+                }
+            }
         }
         journalHarmed = true;
     }
 
     /** The last two frames are left out: the last may be torn, and damage to the one before it then passes for the end. */
     private List<Runnable> flipsOfEarlierFrames(Volume volume, Path folder) {
-        long id = machine.file(folder.resolve("state")).getLong(8);
+        ByteBuffer state = machine.file(folder.resolve("state"));
+        long id = state.getLong(8);
         TreeMap<Long, Runnable> frames = new TreeMap<>();
         for (String name : machine.names(folder)) {
             Path path = folder.resolve(name);
@@ -175,7 +213,7 @@ final class JournalChecks {
                 }
             }
         }
-        List<Runnable> flips = new ArrayList<>(frames.values());
+        List<Runnable> flips = new ArrayList<>(frames.tailMap(state.getLong(24)).values());
         return flips.subList(Math.max(0, flips.size() - 8), Math.max(0, flips.size() - 2));
     }
 }

@@ -103,9 +103,6 @@ final class ReplicaChecks {
         if (replica.logStart() > replica.highWatermark() || replica.highWatermark() > replica.logEnd()) {
             throw new Violation("R1.4", describe(process, host));
         }
-        if (sim.hasDisks() && !host.paused()) {
-            process.machine().journal.afterTurn(host);
-        }
         PartitionState state = replica.state();
         if (before != null
                 && before.state() != null
