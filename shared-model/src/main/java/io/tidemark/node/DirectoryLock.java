@@ -3,15 +3,18 @@ package io.tidemark.node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Locks a data directory against other processes, and writes the id of this process into the lock file.
@@ -21,6 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class DirectoryLock implements AutoCloseable {
     static final String FILE = ".lock";
+
+    /** A start waits for so many milliseconds while only {@link #isTaken} of other processes locks the file. */
+    private static final int MOST_WAITS = 5_000;
 
     /** The locks of this process, by the device and inode of their files. */
     private static final Map<Object, DirectoryLock> HELD = new ConcurrentHashMap<>();
@@ -49,20 +55,51 @@ final class DirectoryLock implements AutoCloseable {
         }
     }
 
+    /** True if a node has locked the directory. Needs only the right to read, and keeps no node from starting. */
+    static boolean isTaken(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        try {
+            if (HELD.containsKey(keyOfExisting(file))) {
+                return true;
+            }
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                return isLockedByNode(channel);
+            }
+        } catch (NoSuchFileException e) {
+            return false;
+        } catch (OverlappingFileLockException e) {
+            return true;
+        }
+    }
+
+    /** Only a node takes the exclusive lock, so only a node refuses a shared one. */
+    private static boolean isLockedByNode(FileChannel channel) throws IOException {
+        try (FileLock shared = channel.tryLock(0, Long.MAX_VALUE, true)) {
+            return shared == null;
+        }
+    }
+
     private static Object keyOf(Path file) throws IOException {
         try {
             Files.createFile(file);
         } catch (FileAlreadyExistsException e) {
             // An earlier run has left it, or it is in use.
         }
+        return keyOfExisting(file);
+    }
+
+    private static Object keyOfExisting(Path file) throws IOException {
         Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         return key != null ? key : file.toRealPath();
     }
 
     private void acquire(Path directory) throws IOException {
         try {
-            if (channel.tryLock() == null) {
-                throw new DirectoryException(directory + " is in use by another process" + holder());
+            for (int waits = 0; channel.tryLock() == null; waits++) {
+                if (isLockedByNode(channel) || waits == MOST_WAITS) {
+                    throw new DirectoryException(directory + " is in use by another process" + holder());
+                }
+                LockSupport.parkNanos(1_000_000);
             }
         } catch (OverlappingFileLockException e) {
             // A node of another class loader has it.

@@ -126,6 +126,11 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
+    /** True if a running node has opened the directory. Changes nothing. */
+    public static boolean isInUse(Path path) throws IOException {
+        return DirectoryLock.isTaken(path);
+    }
+
     /** Opens the first of a broker's directories that is formatted and can be locked (D6). */
     public static NodeDirectory openAny(BrokerConfig config) {
         if (!config.disks().several()) {

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,10 +83,29 @@ class NodeDirectoryTest {
                 new BufferedReader(new InputStreamReader(holder.getInputStream(), StandardCharsets.UTF_8))) {
             assertThat(out.readLine()).isEqualTo("held");
             assertRefused(path, "is in use by another process (process " + holder.pid() + ")");
+            assertThat(NodeDirectory.isInUse(path)).isTrue();
         } finally {
             holder.destroyForcibly().waitFor();
         }
+        assertThat(NodeDirectory.isInUse(path)).isFalse();
         NodeDirectory.open(path, 1).close();
+    }
+
+    /** A tool holds a shared lock for a moment while it looks whether a node runs. */
+    @Test
+    void lookOfAToolDoesNotFailAStart() throws Exception {
+        Path path = formatted();
+        NodeDirectory.open(path, 1).close();
+        Process tool = process(Look.class, path).start();
+        try (BufferedReader out = tool.inputReader(StandardCharsets.UTF_8)) {
+            assertThat(out.readLine()).isEqualTo("looking");
+            assertThat(NodeDirectory.isInUse(path)).isFalse();
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS).execute(tool::destroyForcibly);
+
+            NodeDirectory.open(path, 1).close();
+        } finally {
+            tool.destroyForcibly().waitFor();
+        }
     }
 
     /** A process loses its lock when it closes any descriptor of the file. */
@@ -92,6 +114,7 @@ class NodeDirectoryTest {
         Path path = formatted();
         try (NodeDirectory held = NodeDirectory.open(path, 1)) {
             assertRefused(Files.createSymbolicLink(path.resolve("link"), held.path()), "in use by this process");
+            assertThat(NodeDirectory.isInUse(path.resolve("link"))).isTrue();
             Process other = holderOf(path).redirectErrorStream(true).start();
             try (BufferedReader out = other.inputReader(StandardCharsets.UTF_8)) {
                 assertThat(out.lines()
@@ -105,11 +128,15 @@ class NodeDirectoryTest {
     }
 
     private static ProcessBuilder holderOf(Path path) {
+        return process(Holder.class, path);
+    }
+
+    private static ProcessBuilder process(Class<?> main, Path path) {
         return new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),
-                Holder.class.getName(),
+                main.getName(),
                 path.toString());
     }
 
@@ -153,8 +180,8 @@ class NodeDirectoryTest {
         String known = "version=1\ncluster.id=" + CLUSTER + "\nnode.id=1\ndirectory.id=" + OTHER_CLUSTER + "\n";
         Files.writeString(meta, known);
         assertRefused(parent, "is not a data directory of Tidemark");
-        Files.writeString(meta, known + "tidemark.format.version=4\n");
-        assertRefused(parent, "tidemark.format.version=4, but this version knows only 1 to 3");
+        Files.writeString(meta, known + "tidemark.format.version=5\n");
+        assertRefused(parent, "tidemark.format.version=5, but this version knows only 1 to 4");
         Files.writeString(meta, known.replace(CLUSTER, "two words") + "tidemark.format.version=1\n");
         assertRefused(parent, "is damaged");
     }
@@ -192,6 +219,17 @@ class NodeDirectoryTest {
             ProcessStart.begin();
             try (NodeDirectory directory = NodeDirectory.open(Path.of(arguments[0]), 1)) {
                 System.out.println("held");
+                Thread.currentThread().join();
+            }
+        }
+    }
+
+    /** Another process that stands still in its look at a directory, until it is killed. */
+    static final class Look {
+        public static void main(String[] arguments) throws IOException, InterruptedException {
+            ProcessStart.begin();
+            try (FileChannel file = FileChannel.open(Path.of(arguments[0], DirectoryLock.FILE))) {
+                System.out.println(file.lock(0, Long.MAX_VALUE, true).isShared() ? "looking" : "exclusive");
                 Thread.currentThread().join();
             }
         }
