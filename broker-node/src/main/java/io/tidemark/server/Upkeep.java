@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.DiskPressure;
+import io.tidemark.broker.health.JournalMetrics;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.config.BrokerConfig;
@@ -60,6 +61,7 @@ final class Upkeep implements Part {
         BrokerConfig config = broker.config();
         DiskPressure pressure = new DiskPressure(partitions, broker.image());
         registry.health().add(pressure);
+        registry.health().add(new JournalMetrics(partitions));
         registry.health()
                 .add(new CleanerMetrics(
                         partitions,

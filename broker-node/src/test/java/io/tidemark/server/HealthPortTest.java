@@ -125,6 +125,13 @@ class HealthPortTest {
             assertThat(lead.get("kafka_server_fetchsessioncache_numincrementalfetchsessions"))
                     .isGreaterThanOrEqualTo(2.0);
 
+            assertThat(lead)
+                    .as("the first hundred syncs after a start pass the journal by")
+                    .anySatisfy((name, value) -> {
+                        assertThat(name).startsWith("tidemark_log_datadirectory_ownsyncs_total{logDirectory=");
+                        assertThat(value).isGreaterThanOrEqualTo(20);
+                    });
+
             // Without the background syncs, the age would grow for ever (G2.9).
             for (int port : ports(cluster, 1, 2, 3)) {
                 Awaitility.await("all records are synced")

@@ -74,6 +74,11 @@ public final class TimedBroker extends ProcessClocks {
 
     /** Runs a write that broker 2 has at once, and that waits for broker 3 meanwhile. */
     public void produce(String client, LogName partition, Runnable meanwhile) {
+        produce(client, partition, Cause.FOLLOWER, meanwhile);
+    }
+
+    /** Runs such a write, which waits for that cause instead. */
+    public void produce(String client, LogName partition, Cause awaited, Runnable meanwhile) {
         RequestStamps request = receive(ApiKeys.PRODUCE, client);
         Stamps batch = new Stamps();
         pass(0.1);
@@ -84,7 +89,7 @@ public final class TimedBroker extends ProcessClocks {
         stamper.written(batch);
         pass(0.4);
         stamper.fetched(2, 1, () -> now);
-        stamper.awaited(Cause.FOLLOWER, 3, 0);
+        stamper.awaited(awaited, awaited == Cause.FOLLOWER ? 3 : -1, 0);
         meanwhile.run();
         stamper.released(batch);
         stamper.answered(batch);

@@ -112,11 +112,13 @@ abstract class HandDrivenBroker {
         directory = DataDirectory.open(disk, data, index, "boot", "run");
         directory.startLoading();
         directory.allLogsOpened(settings.disk().synced());
+        LogStore logs = new LogStore(directory, data, new DiskRoom(DiskRoom.AUTOMATIC), (log, problem) -> {});
+        prepare(logs);
         PartitionPorts usual = new PartitionPorts(
                 blocking::add,
                 Runnable::run,
                 new AlterPartitionSender(1, () -> 1, quorum, Runnable::run),
-                new LogStore(directory, data, new DiskRoom(DiskRoom.AUTOMATIC), (log, problem) -> {}),
+                logs,
                 new NotedFailures());
         PartitionPorts ports = new PartitionPorts(
                 usual.directories(),
@@ -138,6 +140,9 @@ abstract class HandDrivenBroker {
         quorum.register(1, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 1));
         turn();
     }
+
+    /** Called before any loop uses the logs. */
+    void prepare(LogStore logs) {}
 
     /** The limit of producers follows from it. */
     long heapMegabytes() {

@@ -45,6 +45,26 @@ class LatencyJoinTest {
     }
 
     @Test
+    void slowFrameOfTheLeaderIsBlamedOnTheJournalOfThatDirectory() {
+        leader.produce(
+                "a", TimedBroker.ORDERS, Cause.JOURNAL, () -> leader.block(Cause.JOURNAL, TimedBroker.ORDERS, 400));
+
+        assertThat(summary(ALL).verdict()).endsWith("main cause: broker 1: the journal of /data/2 took up to 400 ms");
+        assertThat(summary(ALL).kinds().get(0).causes().get(0))
+                .extracting("cause", "broker", "detail")
+                .containsExactly("journal", 1, "/data/2");
+        assertThat(summary(ALL).kinds().get(0).slowest().get(0).text()).contains("journal 400 ms");
+    }
+
+    @Test
+    void slowFrameOfAFollowerExplainsTheWaitForIt() {
+        leader.produce("a", TimedBroker.ORDERS, () -> leader.pass(411));
+        follower.block(Cause.JOURNAL, TimedBroker.ORDERS, 400);
+
+        assertThat(summary(ALL).verdict()).endsWith("; broker 3: the journal of /data/2 took up to 400 ms");
+    }
+
+    @Test
     void stallAtAnotherTimeExplainsNothing() {
         follower.stand(Cause.WRITE, 400);
         follower.pass(20_000);
