@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
         description = {
             "Compares the replicas of each partition without reading their records: by the offsets, leader epoch,",
             "checksum and size of each batch. Compares the offsets that all replicas have, up to the lowest high",
-            "watermark that their brokers have stored. Ends with status 1 if any replicas differ, or a directory",
-            "or a log was not read.",
+            "watermark that their brokers have stored. Ends with status 1 if any replicas differ, a journal is damaged,",
+            "or a directory or a log was not read. After a crash, the batches that are only in the journal count too.",
             "",
             "Each broker compacts its own replica, so compacted logs are read and compared record by record. A replica",
             "may lack a record only if that was aborted, has no key, or is replaced by a later one of its key. It may",
@@ -93,18 +93,50 @@ final class CompareCommand implements Callable<Integer> {
         if (!any && !options.incomplete()) {
             throw options.usage("expected the directories of two brokers that have the same partition");
         }
-        return differ || options.incomplete() ? 1 : 0;
+        return differ || options.incomplete() || options.damagedJournals() > 0 ? 1 : 0;
     }
 
     private Comparison compare(List<ReplicaFiles> replicas) throws IOException {
-        long from = 0;
         long end = to >= 0 ? to : Long.MAX_VALUE;
+        if (to < 0) {
+            for (ReplicaFiles replica : replicas) {
+                end = Math.min(end, replica.storedHighWatermark().orElse(Long.MAX_VALUE));
+            }
+        }
+        Comparison first = compare(replicas, end);
+        return first.difference() == null
+                ? first
+                : compareAfterLateWrites(replicas, end).orElse(first);
+    }
+
+    /** A running broker counts a write before its segment has it (J13). Returns nothing unless a short log was only late. */
+    private static Optional<Comparison> compareAfterLateWrites(List<ReplicaFiles> replicas, long end)
+            throws IOException {
+        List<ReplicaFiles> running = new ArrayList<>();
+        for (ReplicaFiles replica : replicas) {
+            if (replica.dataDirectory().journalInUse()) {
+                running.add(replica);
+            }
+        }
+        if (running.isEmpty()) {
+            return Optional.empty();
+        }
+        long reached = 0;
+        for (ReplicaFiles replica : replicas) {
+            reached = Math.max(reached, Math.min(end, replica.files().endOffset()));
+        }
+        boolean grown = false;
+        for (ReplicaFiles replica : running) {
+            grown |= replica.awaitStored(reached);
+        }
+        return grown ? Optional.of(compare(replicas, reached)) : Optional.empty();
+    }
+
+    private static Comparison compare(List<ReplicaFiles> replicas, long end) throws IOException {
+        long from = 0;
         long logStart = 0;
         boolean compacted = false;
         for (ReplicaFiles replica : replicas) {
-            if (to < 0) {
-                end = Math.min(end, replica.storedHighWatermark().orElse(Long.MAX_VALUE));
-            }
             from = Math.max(from, first(replica.files()));
             logStart = Math.max(logStart, replica.storedLogStart());
             compacted |= replica.files().compactedTo() > 0;

@@ -23,8 +23,10 @@ import picocli.CommandLine.Option;
         name = "inspect",
         header = "the segments of each log: offsets, records, size, times, leader epochs",
         mixinStandardHelpOptions = true,
-        description =
-                "Shows the segments of each log. Reads the headers of the batches; verify reads the records, too.",
+        description = {
+            "Shows the segments of each log. Reads the headers of the batches; verify reads the records, too. After a",
+            "crash, the batches that are only in the journal follow as a last segment with the name journal."
+        },
         footer = {"", "Example:", "  tidemark log inspect orders 0 --batches --from 1200 --to 1300"})
 final class InspectCommand implements Callable<Integer> {
     @Mixin
@@ -74,7 +76,7 @@ final class InspectCommand implements Callable<Integer> {
             damaged |= headline.isPresent() && show(replica, replica.files(), headline.get());
             replica.close();
         }
-        return damaged || options.failed() ? 1 : 0;
+        return damaged || options.failed() || options.damagedJournals() > 0 ? 1 : 0;
     }
 
     /** Returns the headline, which JSON does not have. */
@@ -88,7 +90,7 @@ final class InspectCommand implements Callable<Integer> {
             options.out().println(headline);
         }
         List<Segment> segments = new ArrayList<>();
-        List<Damage> damage = List.of();
+        List<Damage> damage = files.lostFromJournal().stream().toList();
         long next = from;
         BatchCursor cursor = files.batches(next);
         for (Batch batch = null; next < to; next = batch.header().nextOffset()) {

@@ -42,6 +42,8 @@ final class LogOptions {
 
     private final Disk disk = RealDisk.readOnly();
 
+    private final JournalReport journals = new JournalReport(this);
+
     private boolean failed;
     private boolean diskMissing;
 
@@ -60,7 +62,8 @@ final class LogOptions {
         for (Path directory : directories) {
             try {
                 if (PartitionFiles.isPartition(disk, directory)) {
-                    found.add(new ReplicaFiles(directory.toString(), disk, directory, Optional::empty));
+                    found.add(new ReplicaFiles(
+                            directory.toString(), disk, main().directories, directory, Optional::empty));
                 } else if (isBlank(directory)) {
                     diskMissing = true;
                     note("not read: " + directory + " is not formatted and has no log; is its disk mounted?");
@@ -76,8 +79,8 @@ final class LogOptions {
             note("not read: " + wrong);
         }
         folders.search()
-                .forEach((replica, paths) -> paths.forEach(path ->
-                        found.add(new ReplicaFiles(replica.broker(), disk, path, () -> folders.follow(replica)))));
+                .forEach((replica, paths) -> paths.forEach(path -> found.add(new ReplicaFiles(
+                        replica.broker(), disk, main().directories, path, () -> folders.follow(replica)))));
         if (found.isEmpty()) {
             String what = topic == null ? "a partition" : partition == null ? topic : topic + "-" + partition;
             throw new IOException("none of " + directories + " contains " + what);
@@ -94,6 +97,7 @@ final class LogOptions {
     /**
      * Reads the replicas, and again if one has moved meanwhile: its small files are read by their paths, and a missing one
      * passes for empty. Leaves out the replicas that have left their directories, and reports a reading that fails.
+     * After a reading, it reports the journals of its replicas.
      *
      * @param least with fewer replicas there is no result
      */
@@ -107,6 +111,9 @@ final class LogOptions {
             try {
                 T result = reading.of(replicas);
                 if (replicas.stream().allMatch(ReplicaFiles::isInPlace)) {
+                    for (ReplicaFiles replica : replicas) {
+                        journals.add(replica);
+                    }
                     return Optional.of(result);
                 }
             } catch (IOException e) {
@@ -139,13 +146,17 @@ final class LogOptions {
         note("not read: " + what);
     }
 
-    private void note(String line) {
+    void note(String line) {
         command.commandLine().getErr().println(line);
     }
 
     /** True if a directory or a log could not be read. */
     boolean failed() {
         return failed;
+    }
+
+    int damagedJournals() {
+        return journals.damaged();
     }
 
     /** True if something could not be read, or a mount point has no disk or the wrong one. */

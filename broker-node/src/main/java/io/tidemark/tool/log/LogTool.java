@@ -1,5 +1,7 @@
 package io.tidemark.tool.log;
 
+import io.tidemark.broker.storage.directory.StoredDirectories;
+import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.node.Durations;
 import io.tidemark.node.ResolvedCluster;
 import java.io.IOException;
@@ -66,6 +68,7 @@ public final class LogTool implements Runnable {
     private CommandSpec spec;
 
     final Optional<ResolvedCluster> cluster;
+    final StoredDirectories directories = new StoredDirectories(RealDisk.readOnly());
     private final PrintStream out;
     private final PrintStream err;
 
@@ -77,7 +80,8 @@ public final class LogTool implements Runnable {
 
     /** Returns the exit status. Without a cluster, the arguments must name directories. */
     public static int run(Optional<ResolvedCluster> cluster, PrintStream out, PrintStream err, String... arguments) {
-        CommandLine command = new CommandLine(new LogTool(cluster, out, err))
+        LogTool tool = new LogTool(cluster, out, err);
+        CommandLine command = new CommandLine(tool)
                 .registerConverter(
                         Duration.class,
                         text -> Durations.timeout(text, why -> new CommandLine.TypeConversionException(why)));
@@ -88,7 +92,9 @@ public final class LogTool implements Runnable {
             return 1;
         });
         command.setUsageHelpLongOptionsMaxWidth(30).setUsageHelpWidth(120);
-        return command.execute(arguments);
+        try (tool.directories) {
+            return command.execute(arguments);
+        }
     }
 
     /** Completes the messages of file errors, which are often only the name of the file. */

@@ -1,5 +1,8 @@
 package io.tidemark.tool.log;
 
+import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.broker.storage.directory.StoredDirectories;
+import io.tidemark.broker.storage.directory.StoredDirectory;
 import io.tidemark.broker.storage.directory.StoredOffsets;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.PartitionFiles;
@@ -15,8 +18,14 @@ import java.util.function.Supplier;
  * one partition open, and are found again if a running broker moves the log to another disk.
  */
 final class ReplicaFiles {
+    private static final int LOOKS_PER_SECOND = 10;
+
+    /** A running broker stores a write within 200 ms (J13). One that is short of processor time takes longer. */
+    private static final int MOST_LOOKS = 2 * LOOKS_PER_SECOND;
+
     private final String broker;
     private final Disk disk;
+    private final StoredDirectories directories;
     private final Supplier<Optional<Path>> successor;
     private Path directory;
     private PartitionFiles files;
@@ -25,10 +34,16 @@ final class ReplicaFiles {
      * @param broker the name of the broker, or the folder if no broker is known
      * @param successor finds the folder after a move to another disk
      */
-    ReplicaFiles(String broker, Disk disk, Path directory, Supplier<Optional<Path>> successor) {
+    ReplicaFiles(
+            String broker,
+            Disk disk,
+            StoredDirectories directories,
+            Path directory,
+            Supplier<Optional<Path>> successor) {
         this.successor = successor;
         this.broker = broker;
         this.disk = disk;
+        this.directories = directories;
         this.directory = directory;
     }
 
@@ -43,7 +58,7 @@ final class ReplicaFiles {
 
     /** Names the data directory too, for a broker that has the partition in several. */
     ReplicaFiles withDirectory() {
-        return new ReplicaFiles(broker + " in " + directory.getParent(), disk, directory, successor);
+        return new ReplicaFiles(broker + " in " + directory.getParent(), disk, directories, directory, successor);
     }
 
     boolean isInPlace() {
@@ -67,9 +82,26 @@ final class ReplicaFiles {
 
     PartitionFiles files() throws IOException {
         if (files == null) {
-            files = PartitionFiles.open(disk, directory);
+            files = dataDirectory().open(directory);
         }
         return files;
+    }
+
+    StoredDirectory dataDirectory() throws IOException {
+        return directories.around(directory);
+    }
+
+    /** Opens the files again until a running broker has stored the offsets below {@code end}. Returns true if the log grew. */
+    boolean awaitStored(long end) throws IOException {
+        long before = files().endOffset();
+        long now = before;
+        RateLimiter pace = RateLimiter.create(LOOKS_PER_SECOND);
+        for (int looks = 0; now < end && looks < MOST_LOOKS; looks++) {
+            pace.acquire();
+            close();
+            now = files().endOffset();
+        }
+        return now > before;
     }
 
     /** Files that were opened before this call may end below the result. */

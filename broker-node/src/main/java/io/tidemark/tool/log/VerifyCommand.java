@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Reads every byte of the logs. Checks the checksum of each batch, that each batch begins where the one",
             "before it ends, and that its leader epoch is that of leader-epoch-checkpoint. Ends with status 1 if",
-            "anything is damaged, or a directory or a log was not read."
+            "anything is damaged, or a directory or a log was not read. After a crash it reads the journal too."
         },
         footer = {"", "Example:", "  tidemark log verify"})
 final class VerifyCommand implements Callable<Integer> {
@@ -39,18 +39,23 @@ final class VerifyCommand implements Callable<Integer> {
                 verified++;
             }
         }
+        int journals = options.damagedJournals();
         if (options.json()) {
             Map<String, Object> row = new LinkedHashMap<>();
             row.put("logs", verified);
             row.put("damaged", damaged);
+            row.put("damagedJournals", journals);
             row.put("complete", !options.incomplete());
             options.row(row);
         } else {
             options.out()
                     .println(verified + (verified == 1 ? " log" : " logs") + " verified, "
-                            + (damaged == 0 ? "no damage" : damaged + " damaged")
+                            + (damaged + journals == 0 ? "no damage" : damaged + " damaged")
+                            + (journals == 0
+                                    ? ""
+                                    : "; " + journals + (journals == 1 ? " journal is" : " journals are") + " damaged")
                             + (options.incomplete() ? "; not everything was read" : ""));
         }
-        return damaged == 0 && !options.incomplete() ? 0 : 1;
+        return damaged + journals == 0 && !options.incomplete() ? 0 : 1;
     }
 }

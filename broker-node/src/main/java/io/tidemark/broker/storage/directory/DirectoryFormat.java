@@ -26,9 +26,11 @@ public record DirectoryFormat(Disk disk, Path root) {
 
     /** Returns the entries that the last run has left. Only the format tells a lost journal from none. */
     public JournalContent readJournal() throws IOException {
-        boolean expected =
-                disk.exists(file()) ? DirectoryIdentity.hasJournal(disk.read(file())) : Journal.exists(disk, root);
-        return expected ? JournalContent.read(disk, root) : JournalContent.NONE;
+        return hasJournal() ? JournalContent.read(disk, root) : JournalContent.NONE;
+    }
+
+    boolean hasJournal() throws IOException {
+        return disk.exists(file()) ? DirectoryIdentity.hasJournal(disk.read(file())) : Journal.exists(disk, root);
     }
 
     /** Restores the former format, and deletes the journal, of which no entry may be needed. */

@@ -38,18 +38,37 @@ final class NewLogs {
         this.root = root;
     }
 
-    /** Gives the folders that the last run has listed their topic ids and stamps again, durably, and deletes the list. */
-    void restore() throws IOException {
+    /** The topic id and the stamp of a listed folder. */
+    record Line(TopicId topic, long stamp) {}
+
+    /** Returns the lines of the file; empty if there is no such file. */
+    Optional<Map<LogName, Line>> read() throws IOException {
         String text;
         try {
             text = new String(disk.read(root.resolve(FILE)), StandardCharsets.UTF_8);
         } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+        Map<LogName, Line> lines = new TreeMap<>();
+        for (Matcher line = LINE.matcher(text); line.find(); ) {
+            Optional<LogName> name = LogName.parse(line.group(1));
+            if (name.isPresent()) {
+                lines.put(name.get(), new Line(TopicId.parse(line.group(2)), Long.parseLong(line.group(3))));
+            }
+        }
+        return Optional.of(lines);
+    }
+
+    /** Gives the folders that the last run has listed their topic ids and stamps again, durably, and deletes the list. */
+    void restore() throws IOException {
+        Optional<Map<LogName, Line>> lines = read();
+        if (lines.isEmpty()) {
             return;
         }
-        for (Matcher line = LINE.matcher(text); line.find(); ) {
-            Optional<Path> folder = LogName.parse(line.group(1)).map(name -> LogFileNames.directory(root, name));
-            if (folder.isPresent() && disk.exists(folder.get())) {
-                restore(folder.get(), TopicId.parse(line.group(2)), Long.parseLong(line.group(3)));
+        for (Map.Entry<LogName, Line> line : lines.get().entrySet()) {
+            Path folder = LogFileNames.directory(root, line.getKey());
+            if (disk.exists(folder)) {
+                restore(folder, line.getValue().topic(), line.getValue().stamp());
             }
         }
         delete();

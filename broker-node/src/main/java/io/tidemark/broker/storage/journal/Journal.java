@@ -91,6 +91,10 @@ public final class Journal {
         return disk.exists(JournalState.pathIn(root));
     }
 
+    public static Path folderIn(Path root) {
+        return root.resolve(JournalState.FOLDER);
+    }
+
     static ByteBuffer aligned(int bytes, int block) {
         return ByteBuffer.allocateDirect(bytes + block).alignedSlice(block).slice(0, bytes);
     }

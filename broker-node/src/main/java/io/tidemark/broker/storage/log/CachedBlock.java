@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Holds batches from the store in memory, and reads them like a segment (H16). Any thread may use it. */
+/** Holds batches from the store (H16) or the journal in memory, and reads them like a segment. Any thread may use it. */
 public final class CachedBlock extends ReadOnlyFile {
     private final Segment segment;
     private final long end;
@@ -17,9 +17,18 @@ public final class CachedBlock extends ReadOnlyFile {
 
     /** @param batches have the offsets from {@code first} to {@code end}, exclusive, and begin at position 0 */
     public CachedBlock(long first, long end, ByteBuffer batches) {
+        this(Path.of("store"), first, end, batches);
+    }
+
+    /** @param source names the batches in messages */
+    CachedBlock(Path source, long first, long end, ByteBuffer batches) {
         this.end = end;
         this.batches = batches;
-        this.segment = new Segment(this, Path.of("store"), first, batches.limit());
+        this.segment = new Segment(this, source, first, batches.limit());
+    }
+
+    Segment segment() {
+        return segment;
     }
 
     /** See {@link SegmentLog#read}; the offset lies in this block. */

@@ -25,18 +25,50 @@ public final class PartitionFiles implements AutoCloseable {
     private final Path directory;
     private final SegmentList segments;
     private final long settledTo;
+    private final long recoveryPoint;
+    private final Optional<JournalTail> tail;
+    private final int segmentCount;
+    private final long sizeInBytes;
 
-    private PartitionFiles(Disk disk, Path directory) throws IOException {
+    private PartitionFiles(Disk disk, Path directory, long recoveryPoint, Optional<JournalTail> tail)
+            throws IOException {
         this.disk = disk;
         this.directory = directory;
+        this.recoveryPoint = recoveryPoint;
+        this.tail = tail;
         // A running broker raises this offset after it has replaced the segments, so it is read before them.
         this.settledTo = readSettledTo();
         this.segments = SegmentSnapshot.take(disk, directory);
+        this.segmentCount = segments.all().size();
+        this.sizeInBytes =
+                segments.all().stream().mapToLong(segment -> segment.size).sum();
     }
 
-    /** Opens all segments as they are now: what a broker appends, compacts or deletes later does not show. */
+    /**
+     * Opens all segments as they are now: what a broker appends, compacts or deletes later does not show. Neither does the
+     * journal, so {@code StoredDirectory} opens a log whose newest batches matter.
+     */
     public static PartitionFiles open(Disk disk, Path directory) throws IOException {
-        return new PartitionFiles(disk, directory);
+        return open(disk, directory, Long.MAX_VALUE, Optional.empty());
+    }
+
+    /**
+     * Opens the segments, and the batches that only the journal has.
+     *
+     * @param recoveryPoint the file of the leader epochs may lack those that begin at or above this offset (J11)
+     */
+    public static PartitionFiles open(Disk disk, Path directory, long recoveryPoint, Optional<JournalTail> tail)
+            throws IOException {
+        PartitionFiles files = new PartitionFiles(disk, directory, recoveryPoint, tail);
+        try {
+            if (tail.isPresent()) {
+                tail.get().appendTo(files.segments);
+            }
+            return files;
+        } catch (IOException | RuntimeException e) {
+            files.close();
+            throw e;
+        }
     }
 
     private long readSettledTo() {
@@ -53,17 +85,64 @@ public final class PartitionFiles implements AutoCloseable {
         return disk.list(directory).stream().anyMatch(name -> Segment.baseOf(name) >= 0);
     }
 
+    /** The number of the segment files. Like {@link #sizeInBytes}, it does not count the journal. */
     public int segmentCount() {
-        return segments.all().size();
+        return segmentCount;
     }
 
     public long sizeInBytes() {
-        return segments.all().stream().mapToLong(segment -> segment.size).sum();
+        return sizeInBytes;
     }
 
-    /** The epochs of {@code leader-epoch-checkpoint}; empty if the file is missing or malformed. */
+    /** The offsets that the broker's next start appends from the journal. {@link #batches} has them too. */
+    public Optional<OffsetRange> onlyInJournal() {
+        return tail.flatMap(JournalTail::appended);
+    }
+
+    /** The offsets of entries in the journal that do not continue the log. {@link #damage} has them too. */
+    public Optional<Damage> lostFromJournal() {
+        return tail.flatMap(JournalTail::lost);
+    }
+
+    /** Reads the headers of the last segment, and returns the log end offset. */
+    public long endOffset() throws IOException {
+        long end = segments.isEmpty() ? 0 : segments.active().base();
+        BatchCursor cursor = batches(end);
+        for (BatchCursor.Batch batch = cursor.next(); batch != null; batch = cursor.next()) {
+            end = batch.header().nextOffset();
+        }
+        return end;
+    }
+
+    /**
+     * The epochs of {@code leader-epoch-checkpoint}, and the later ones of batches that no flush has followed (J11). Empty if
+     * the file is missing or malformed although the log was flushed.
+     */
     public Optional<EpochHistory> epochs() throws IOException {
-        return new EpochCheckpoint(disk, directory).read();
+        Optional<EpochHistory> stored = new EpochCheckpoint(disk, directory).read();
+        if (recoveryPoint == Long.MAX_VALUE || segments.isEmpty() || stored.isEmpty() && recoveryPoint > 0) {
+            return stored;
+        }
+        return Optional.of(withLaterEpochs(stored.orElse(EpochHistory.EMPTY)));
+    }
+
+    /** No checksum covers the epoch of a batch, so one that the next batch takes back is not believed. */
+    private EpochHistory withLaterEpochs(EpochHistory stored) throws IOException {
+        long from = Math.max(
+                recoveryPoint, stored.isEmpty() ? 0 : stored.entries().getLast().offset());
+        EpochHistory epochs = stored;
+        BatchHeader rise = null;
+        for (Segment segment : segments.from(from)) {
+            BatchScanner scanner =
+                    new BatchScanner(new PatientFile(segment.file()), 0, segment.size, BatchScanner.BULK, false);
+            for (BatchHeader header = scanner.next(); header != null; header = scanner.next()) {
+                if (rise != null && header.leaderEpoch() >= rise.leaderEpoch()) {
+                    epochs = epochs.assign(rise.leaderEpoch(), rise.baseOffset());
+                }
+                rise = header.baseOffset() >= from && header.leaderEpoch() > epochs.latestEpoch() ? header : null;
+            }
+        }
+        return rise == null ? epochs : epochs.assign(rise.leaderEpoch(), rise.baseOffset());
     }
 
     /** The content of {@code remote-base}; empty if the file is missing or damaged. */
@@ -111,6 +190,7 @@ public final class PartitionFiles implements AutoCloseable {
             }
             segment.gaps(gaps);
         }
+        lostFromJournal().ifPresent(damage::add);
         return damage;
     }
 

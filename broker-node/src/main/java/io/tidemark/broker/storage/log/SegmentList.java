@@ -262,6 +262,17 @@ final class SegmentList {
         syncDirectory();
     }
 
+    /** Takes everything from this position of a segment on out of a tool's view. Changes no file. */
+    void endAt(Segment last, int position) throws IOException {
+        last.size = position;
+        Map<Long, Segment> behind = byBase.tailMap(last.base(), position == 0);
+        for (Segment segment : behind.values()) {
+            segment.leaveLog();
+        }
+        behind.clear();
+        findActive();
+    }
+
     /** Takes the first segment out of the log. Its file stays until {@link #deleteExpired}. */
     void expireFirst() {
         expired.add(byBase.pollFirstEntry().getValue());
