@@ -460,9 +460,11 @@ final class DrillRun {
 
     private void compare(Map<String, DrillOutcome.Partition> shown, Map<TopicPartition, List<ReadRecord>> readBack) {
         ReplicaComparison comparison = new ReplicaComparison(cluster::directoryWith);
-        shown.values()
-                .forEach(partition -> comparison.add(partition, readBack.getOrDefault(partition.id(), List.of())));
-        ballast.forEach(comparison::addUnread);
+        try (comparison) {
+            shown.values()
+                    .forEach(partition -> comparison.add(partition, readBack.getOrDefault(partition.id(), List.of())));
+            ballast.forEach(comparison::addUnread);
+        }
         comparison.count().ifPresent(count -> found.put(Measure.REPLICAS_DIFFER, count));
         examples.put(Measure.REPLICAS_DIFFER, comparison.differences());
         notes.addAll(comparison.notes());

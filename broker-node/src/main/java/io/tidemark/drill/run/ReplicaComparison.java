@@ -1,5 +1,7 @@
 package io.tidemark.drill.run;
 
+import io.tidemark.broker.storage.directory.StoredDirectories;
+import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.report.DrillOutcome;
 import java.nio.file.Path;
@@ -12,8 +14,9 @@ import java.util.function.BiFunction;
 import org.apache.kafka.common.TopicPartition;
 
 /** Compares the in-sync replicas of a drill's partitions, and records which could not be compared. */
-final class ReplicaComparison {
+final class ReplicaComparison implements AutoCloseable {
     private final BiFunction<Integer, TopicPartition, Path> directories;
+    private final StoredDirectories stored = new StoredDirectories(RealDisk.readOnly());
     private final List<String> differences = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
@@ -47,7 +50,7 @@ final class ReplicaComparison {
                     + " agree is unknown");
             return;
         }
-        differences.addAll(ReplicaFiles.differences(replicas, partition.id(), mark));
+        differences.addAll(ReplicaFiles.differences(stored, replicas, partition.id(), mark));
     }
 
     /**
@@ -58,7 +61,7 @@ final class ReplicaComparison {
         Map<Integer, Path> replicas = new TreeMap<>();
         brokers.forEach(broker -> replicas.put(broker, directories.apply(broker, partition)));
         long mark = ReplicaFiles.mark(replicas, partition, List.of());
-        differences.addAll(ReplicaFiles.differences(replicas, partition, mark));
+        differences.addAll(ReplicaFiles.differences(stored, replicas, partition, mark));
         return mark;
     }
 
@@ -80,5 +83,11 @@ final class ReplicaComparison {
     /** Returns the comparisons that were left out although there are records to compare. */
     List<String> problems() {
         return List.copyOf(problems);
+    }
+
+    /** Closes the journals that were read. The results stay. */
+    @Override
+    public void close() {
+        stored.close();
     }
 }

@@ -1,8 +1,14 @@
 package io.tidemark.drill.run;
 
 import com.google.common.collect.Streams;
+import io.tidemark.broker.storage.directory.StoredDirectories;
+import io.tidemark.broker.storage.directory.StoredDirectory;
+import io.tidemark.broker.storage.log.BatchCursor;
+import io.tidemark.broker.storage.log.BatchCursor.Batch;
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.PartitionFiles;
 import io.tidemark.drill.ReadRecord;
+import io.tidemark.model.OffsetRange;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +28,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Compares the segment files of a partition's replicas, batch by batch, up to the high watermark. Each replica rolls
- * its segments by itself, so they may end at different offsets. Kafka's files have the same format.
+ * its segments by itself, so they may end at different offsets. A broker that was killed has its last batches in its
+ * journal. Kafka's files have the same format.
  */
 final class ReplicaFiles {
     private static final String MARKS = "replication-offset-checkpoint";
@@ -64,11 +71,12 @@ final class ReplicaFiles {
      * @param directories data directories of the in-sync replicas, by broker
      * @param mark offset up to which, exclusive, the replicas must be the same
      */
-    static List<String> differences(Map<Integer, Path> directories, TopicPartition partition, long mark) {
+    static List<String> differences(
+            StoredDirectories stored, Map<Integer, Path> directories, TopicPartition partition, long mark) {
         List<String> differences = new ArrayList<>();
         Map<Integer, List<Stored>> replicas = new TreeMap<>();
-        directories.forEach(
-                (broker, directory) -> replicas.put(broker, read(directory.resolve(partition.toString()), mark)));
+        directories.forEach((broker, directory) ->
+                replicas.put(broker, withJournal(stored, directory.resolve(partition.toString()), mark)));
         Map<Integer, Long> starts = new TreeMap<>();
         directories.forEach(
                 (broker, directory) -> starts.put(broker, firstSegment(directory.resolve(partition.toString()))));
@@ -141,7 +149,36 @@ final class ReplicaFiles {
                 .toList();
     }
 
-    /** Returns the batches that begin below {@code mark}. */
+    /** Returns the batches that begin below {@code mark}, as the broker's next start will have them. */
+    private static List<Stored> withJournal(StoredDirectories stored, Path folder, long mark) {
+        List<Stored> batches = read(folder, mark);
+        try {
+            StoredDirectory directory = stored.around(folder);
+            if (directory.hasEntries()) {
+                try (PartitionFiles files = directory.open(folder)) {
+                    readJournal(files, mark, batches);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return batches;
+    }
+
+    /** Replaces the torn end of the segments with the batches that only the journal has. */
+    private static void readJournal(PartitionFiles files, long mark, List<Stored> batches) throws IOException {
+        Optional<OffsetRange> offsets = files.onlyInJournal();
+        if (offsets.isPresent()) {
+            long from = offsets.get().from();
+            batches.removeIf(batch -> batch.next() > from);
+            BatchCursor cursor = files.batches(from);
+            for (Batch batch = cursor.next(); batch != null; batch = cursor.next()) {
+                read(cursor.bytes(batch), mark, batches);
+            }
+        }
+    }
+
+    /** Returns the batches of the segments that begin below {@code mark}. */
     private static List<Stored> read(Path directory, long mark) {
         List<Stored> batches = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {

@@ -264,11 +264,14 @@ final class SoakRun {
                 .toList());
         cluster.down();
         ReplicaComparison comparison = new ReplicaComparison(cluster::directoryWith);
-        views.forEach((partition, view) -> {
-            if (comparison.addUnread(partition, view.isr()) == 0) {
-                journal.tell("the replicas of " + partition + " were not compared: no checkpoint has a high watermark");
-            }
-        });
+        try (comparison) {
+            views.forEach((partition, view) -> {
+                if (comparison.addUnread(partition, view.isr()) == 0) {
+                    journal.tell(
+                            "the replicas of " + partition + " were not compared: no checkpoint has a high watermark");
+                }
+            });
+        }
         comparison.differences().forEach(words -> breaches.add(Breach.DAMAGED, words));
         new MetadataLog(cluster).damages().forEach(words -> breaches.add(Breach.DAMAGED, words));
     }

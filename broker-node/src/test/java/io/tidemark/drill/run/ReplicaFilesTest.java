@@ -2,11 +2,16 @@ package io.tidemark.drill.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.storage.directory.StoredDirectories;
+import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.journal.PreparedJournal;
 import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.PartitionStateView;
 import io.tidemark.drill.report.DrillOutcome;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -18,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +37,9 @@ class ReplicaFilesTest {
     Path directory;
 
     private final Map<Integer, Path> replicas = new TreeMap<>();
+
+    @AutoClose
+    private final StoredDirectories stored = new StoredDirectories(RealDisk.readOnly());
 
     @BeforeEach
     void twoReplicas() throws IOException {
@@ -97,15 +106,15 @@ class ReplicaFilesTest {
         write(1, 0, batch(0, "a"), batch(1, "b"), batch(2, "c"));
         write(2, 0, batch(0, "a"));
         write(2, 1, batch(1, "b"), batch(2, "c"));
-        assertThat(ReplicaFiles.differences(replicas, PARTITION, 3)).isEmpty();
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 3)).isEmpty();
     }
 
     @Test
     void batchesAboveTheHighWatermarkAreIgnored() throws IOException {
         write(1, 0, batch(0, "a"), batch(1, "b"));
         write(2, 0, batch(0, "a"), batch(1, "x"));
-        assertThat(ReplicaFiles.differences(replicas, PARTITION, 1)).isEmpty();
-        assertThat(ReplicaFiles.differences(replicas, PARTITION, 2))
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 1)).isEmpty();
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 2))
                 .containsExactly("t-0: broker 2 differs from broker 1 in the batch at offset 1");
     }
 
@@ -113,24 +122,39 @@ class ReplicaFilesTest {
     void missingBatchIsReportedWhicheverReplicaLacksIt() throws IOException {
         write(1, 0, batch(0, "a"), batch(1, "b"));
         write(2, 0, batch(0, "a"));
-        assertThat(ReplicaFiles.differences(replicas, PARTITION, 2))
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 2))
                 .singleElement()
                 .asString()
                 .contains("in length");
         replicas.remove(1);
-        assertThat(ReplicaFiles.differences(replicas, PARTITION, 2))
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 2))
                 .containsExactly("t-0: the log of broker 2 ends at 1, below the high watermark 2");
+    }
+
+    @Test
+    void batchesInTheJournalOfAKilledBrokerAreCompared() throws IOException {
+        PartitionId id = new PartitionId(new TopicId(7, 9), 0);
+        Path killed = replicas.get(2);
+        Files.writeString(killed.resolve("meta.properties"), "tidemark.format.version=1\n");
+        Files.writeString(killed.resolve("new.logs"), "t-0 " + id.topicId() + " 77\n");
+        write(1, 0, batch(0, "a"), batch(1, "b"), batch(2, "c"));
+        write(2, 0, batch(0, "a"));
+        PreparedJournal.write(killed, id, 77, batch(1, "b"), batch(2, "x"));
+
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 2)).isEmpty();
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 3))
+                .containsExactly("t-0: broker 2 differs from broker 1 in the batch at offset 2");
     }
 
     @Test
     void replicaWithoutLocalRecordsEndsAtItsEmptySegment() throws IOException {
         write(1, 2);
         write(2, 0, batch(0, "a"));
-        assertThat(ReplicaFiles.differences(replicas, PARTITION, 2))
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 2))
                 .containsExactly("t-0: the log of broker 2 ends at 1, below the high watermark 2");
         write(2, 1, batch(1, "b"));
-        assertThat(ReplicaFiles.differences(replicas, PARTITION, 2)).isEmpty();
-        assertThat(ReplicaFiles.differences(replicas, PARTITION, 3)).hasSize(2);
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 2)).isEmpty();
+        assertThat(ReplicaFiles.differences(stored, replicas, PARTITION, 3)).hasSize(2);
     }
 
     private void write(int broker, long base, ByteBuffer... batches) throws IOException {
