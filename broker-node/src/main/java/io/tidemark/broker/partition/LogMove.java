@@ -202,7 +202,7 @@ public final class LogMove {
 
     /** No replay reaches the folder once it is renamed, and the copy needs the epochs that the log owes to its file. */
     private void flushSource() {
-        if (syncs.flushIfDurable()) {
+        if (syncs.flushIfJournaled()) {
             onceFlushed(this::complete);
         } else {
             complete();

@@ -103,9 +103,9 @@ final class LogSyncs {
                 problem -> flushed(task, problem, asking));
     }
 
-    /** Starts a flush of a paused log whose appends count once they are durable. Returns false if it needs none. */
-    boolean flushIfDurable() {
-        boolean needed = synced() && hasUnsynced();
+    /** Starts a flush of a paused log that may need the journal. Returns false if it needs none. */
+    boolean flushIfJournaled() {
+        boolean needed = (synced() || partition.log().journal().isUsed()) && hasUnsynced();
         if (needed) {
             sync(null);
         }

@@ -2,6 +2,7 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.storage.directory.LogStore;
+import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TopicSettings;
 
 /** Applies a topic's new configuration to one partition. Called on the partition loop only. */
@@ -16,9 +17,21 @@ record SettingsChange(OpenPartition partition, LogSyncs syncs, TopicSettings new
         LogStore logs = partition.directory().logs();
         if (logs.synced(partition.claim()) == synced) {
             apply();
+        } else if (synced) {
+            syncs.syncAll(() -> logs.synced(partition.claim(), true), this::apply);
         } else {
-            // A log that stops waiting for syncs must not owe its epochs either: its folder could pass for unwritten.
-            syncs.syncAll(() -> logs.synced(partition.claim(), synced), this::apply);
+            // A sync in progress may go on.
+            SegmentLog log = partition.log();
+            partition.work().hold();
+            partition
+                    .work()
+                    .elsewhere(
+                            () -> {
+                                log.storeDeferred();
+                                logs.synced(partition.claim(), false);
+                            },
+                            this::apply)
+                    .run();
         }
     }
 

@@ -94,7 +94,9 @@ final class JournalChecks {
         if (before != null && !before.root.equals(now.root) && before.stamp == now.stamp) {
             breach("J7", host.name() + " has kept its stamp in the move from " + before.root + " to " + now.root);
         }
-        if (before != null && (now.durableEnd < before.durableEnd || now.durableEnd > Math.max(before.durableEnd, log.recoveryPoint()))) {
+        if (before != null
+                && (now.durableEnd < before.durableEnd
+                        || now.durableEnd > Math.max(before.durableEnd, log.recoveryPoint()))) {
             checkEntries(host, now);
         }
     }

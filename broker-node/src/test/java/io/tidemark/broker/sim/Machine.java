@@ -312,13 +312,13 @@ public final class Machine {
     /** Deletes a folder of a stopped machine, or a file that is no segment. */
     void loseFile(Chance choice) {
         Volume volume = choice.of(volumes);
-        if (!volume.broken() && JournalChecks.hasEntries(volume) && !choice.oneIn(3)) {
+        if (!volume.broken() && JournalChecks.hasEntries(volume) && !chance.oneIn(3)) {
             // Only a loss of power takes the records that the journal would bring back.
             crash(Crash.POWER);
-            journal.damage(volume, choice);
+            journal.damage(volume, chance);
             noteDamage("damaged journal", volume.root.toString());
-            if (choice.oneIn(2)) {
-                trouble.endAfter(choice.between(1, 4), Crash.PROCESS);
+            if (chance.oneIn(2)) {
+                trouble.endAfter(chance.between(1, 4), Crash.PROCESS);
             }
             return;
         }

@@ -80,7 +80,7 @@ final class Operator {
             assignment.add(sim.sites().replicasFrom(i, sim.replicas()));
         }
         Map<String, String> settings = new HashMap<>(sim.copies().minIsr());
-        if (sim.trial() != null && sim.trial().topicSynced()) {
+        if (sim.trial() != null && sim.trial().topicSynced() || sim.plan().get(Setting.TOPIC_SYNCED) == 1) {
             settings.put(FLUSH, "1");
             topicSyncedFrom = 0;
         }

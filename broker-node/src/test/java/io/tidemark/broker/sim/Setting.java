@@ -75,6 +75,9 @@ enum Setting {
     /** The broker of the victim's rack that may move to another one, and loses nothing; 0 for none. */
     MOVER(0, chance -> 0),
 
+    /** The clients' topic has {@code flush.messages=1}. No seed draws this switch: the trials of durability cover it. */
+    TOPIC_SYNCED(0, chance -> 0),
+
     // The rest leave keys to the defaults of the product (leaveUnset).
     /** Nobody sets a min ISR, nor a number of replicas unless the topics want racks ({@link UnsetCopies}). */
     UNSET_COPIES(0, chance -> 0),

@@ -29,8 +29,9 @@ public record DirectoryFormat(Disk disk, Path root) {
         return hasJournal() ? JournalContent.read(disk, root) : JournalContent.NONE;
     }
 
+    /** A journal counts with any format, because an operator may have written {@code meta.properties} again. */
     boolean hasJournal() throws IOException {
-        return disk.exists(file()) ? DirectoryIdentity.hasJournal(disk.read(file())) : Journal.exists(disk, root);
+        return Journal.exists(disk, root) || disk.exists(file()) && DirectoryIdentity.hasJournal(disk.read(file()));
     }
 
     /** Restores the former format, and deletes the journal, of which no entry may be needed. */

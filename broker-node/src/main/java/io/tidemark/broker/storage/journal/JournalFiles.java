@@ -71,6 +71,9 @@ final class JournalFiles {
     /** Deletes the files of an earlier journal. */
     static void delete(Disk disk, Path root) throws IOException {
         if (disk.exists(root.resolve(JournalState.FOLDER))) {
+            // First, or the rest of the journal would look damaged after a crash.
+            disk.delete(JournalState.pathIn(root));
+            disk.syncDirectory(root.resolve(JournalState.FOLDER));
             disk.delete(root.resolve(JournalState.FOLDER));
             disk.syncDirectory(root);
         }

@@ -171,8 +171,8 @@ public final class LogJournal {
         }
     }
 
-    /** True if the journal may have entries that a truncation must void. */
-    boolean isUsed() {
+    /** True if the journal may have entries with the present stamp. */
+    public boolean isUsed() {
         return used;
     }
 

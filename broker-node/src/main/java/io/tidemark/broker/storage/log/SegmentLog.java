@@ -472,6 +472,18 @@ public final class SegmentLog {
         return settings.disk().synced();
     }
 
+    /**
+     * Blocking: stores the writes and the epochs that the log has deferred, before unsynced records begin to count. Otherwise a
+     * kill could take such records, or the folder could pass for unwritten (R5.24). A flush may be under way.
+     */
+    public void storeDeferred() throws IOException {
+        if (flushes.recoveryPoint() < tail.end()) {
+            segments.active().file().storeHeld();
+            epochs.storeOwed();
+            segments.syncDirectory();
+        }
+    }
+
     private void storeEpochs(EpochHistory changed) throws IOException {
         if (epochs.writeAhead(changed)) {
             // After a power loss, recovery scans only from the recovery point on and takes the epochs of older records
