@@ -1,11 +1,11 @@
 # It needs root, loop devices and xfs_io.
 name: power-cut-all
 promise: >
-  If all machines lose power at once, the cluster recovers by itself. No record is lost that was acknowledged more than
-  5 s before the cut, and none of a topic with flush.messages=1. The health check names all records that are lost.
+  All machines can lose power at once: the cluster recovers by itself, nothing acknowledged is lost, and transactions
+  stay whole.
 cluster:
   topics:
-    - {name: orders, partitions: 2, configs: {flush.messages: 1}}
+    - {name: orders, partitions: 2}
     - {name: invoices, partitions: 2}
     - {name: shipments}
     - {name: moved}
@@ -14,23 +14,24 @@ workload:
     - {name: steady, acks: all, rate: 50}
   consumers:
     - {name: reader}
-    - {name: group, members: 2}
+    - {name: group, members: 2, checks-commits: true}
   processors:
     - {name: billing, from: orders, to: [invoices, shipments], abort-every: 5}
 keeps: {controllers: none, replicas: none}
 steps:
   # The controllers confirm this change a moment before the cut, and must have it afterwards.
-  - {at: 10s, do: reassign, partition: moved-0, to: [2, 3]}
-  - {after: 0s, do: cut-power, node: all nodes, as: machines, may-lose: 5s}
+  - {at: 4s, do: reassign, partition: moved-0, to: [2, 3]}
+  - {after: 0s, do: cut-power, node: all nodes, as: machines}
   - {after: 3s, do: start, node: machines}
   - {after: 0s, do: await, until: moved, partition: moved-0}
   - {after: 0s, do: await, until: commits}
-length: 20s
+  # The second cut meets the files that the recovery has just written.
+  - {after: 0s, do: cut-power, node: machines}
+  - {after: 0s, do: start, node: machines}
+  - {after: 0s, do: await, until: commits}
+length: 15s
 expect:
-  lost-unnamed: 0
-  # Consumers have read the records that are lost.
-  vanished: any
-  orders-0: {lost-in-cut: 0, vanished: 0}
-  orders-1: {lost-in-cut: 0, vanished: 0}
+  loss-notices: 0
+  unclean-elections: 0
 expect-on-kafka:
-  lost-unnamed: any
+  loss-notices: any

@@ -1,37 +1,7 @@
-# A machine has a broker and a controller.
-# It needs root, loop devices and xfs_io.
 name: power-cut-one-fsync
+like: power-cut-one
 promise: >
-  With log.durability=fsync, the loss of one machine's power loses nothing, and transactions stay whole.
+  The promise of power-cut-one also holds without a journal, when each log syncs its own segment.
 cluster:
   settings:
-    broker: {log.durability: fsync}
-  topics:
-    - {name: orders, partitions: 2}
-    - {name: invoices, partitions: 2}
-    - {name: shipments}
-workload:
-  producers:
-    - {name: steady, acks: all, rate: 50}
-  consumers:
-    - {name: reader}
-    - {name: group, members: 2}
-  processors:
-    - {name: billing, from: orders, to: [invoices, shipments], abort-every: 5}
-steps:
-  - {at: 3s, do: cut-power, node: [leader of orders-0, active controller], as: machine}
-  - {after: 0s, do: await, until: new-leader, partition: orders-0}
-  - {after: 0s, do: await, until: commits}
-  - {after: 0s, do: start, node: machine}
-  - {after: 0s, do: await, until: full-isr}
-  # The coordinator of an open transaction loses power, and returns at once.
-  - {after: 1s, do: hold-transaction, processor: billing}
-  - {after: 0s, do: cut-power, node: [coordinator of billing, active controller], as: machine}
-  - {after: 0s, do: start, node: machine}
-  - {after: 0s, do: commit-transaction, processor: billing}
-length: 15s
-expect:
-  take-overs: {least: 2}
-  loss-notices: 0
-expect-on-kafka:
-  loss-notices: any
+    broker: {log.durability: fsync, log.journal.bytes: 0}

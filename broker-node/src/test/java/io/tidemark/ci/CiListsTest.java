@@ -7,6 +7,7 @@ import io.tidemark.ci.plan.Entry;
 import io.tidemark.ci.plan.TestSources;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
+import io.tidemark.drill.plan.FileSystemType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,8 @@ class CiListsTest {
                         + (drill.cluster().diskMb().isEmpty() && drill.soak().isEmpty() ? "" : " small-disks")
                         + (drill.tier().isPresent() || drill.soak().isPresent() ? " seaweedfs" : "")
                         + (drill.jumpsClocks() ? " faketime" : "")
-                        + (drill.cutsPower() ? " power-cuts" : ""));
+                        + (drill.cutsPower() ? " power-cuts" : "")
+                        + (drill.cluster().fileSystem() == FileSystemType.XFS ? " xfs" : ""));
             }
         }
         assertThat(inParts("drill")).as("the drills in .ci/parts.txt").containsExactlyInAnyOrderElementsOf(shipped);

@@ -186,11 +186,19 @@ class ReleasedInterfacesTest {
     void drillFilesAreRead() throws IOException {
         String[] drills =
                 Files.readString(Build.RECORDED.resolve("drills.yaml")).split("(?m)^---\n", -1);
-        assertThat(List.of(drills).subList(1, drills.length))
+        // A drill may be like another one, which must lie beside it.
+        Map<String, String> byName = new HashMap<>();
+        for (String drill : List.of(drills).subList(1, drills.length)) {
+            String name = drill.replaceFirst("(?sm).*?^name: (\\S+)$.*", "$1");
+            Files.writeString(work.resolve(name + ".yaml"), drill);
+            byName.put(name, drill);
+        }
+        assertThat(byName)
                 .isNotEmpty()
-                .allSatisfy(drill -> assertThat(drill)
-                        .contains(
-                                "name: " + DrillReader.read(Release.LAST, drill).name() + "\n"));
+                .allSatisfy((name, drill) -> assertThat(
+                                DrillReader.read(work.resolve(name + ".yaml").toString(), drill)
+                                        .name())
+                        .isEqualTo(name));
     }
 
     private static void assertNothingIsLost(Offer released, Offer offered) {

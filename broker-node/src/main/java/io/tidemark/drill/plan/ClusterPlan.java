@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param settings properties by role: all, broker, controller
  * @param diskMb size in MiB of the small disks that some brokers get, by node id
  * @param directories the number of disks of the brokers that have several, by node id
+ * @param fileSystem that of the disks in a drill that cuts the power
  */
 public record ClusterPlan(
         Layout layout,
@@ -22,6 +23,7 @@ public record ClusterPlan(
         Map<String, Map<String, String>> settings,
         Map<Integer, Integer> diskMb,
         Map<Integer, Integer> directories,
+        FileSystemType fileSystem,
         List<TopicPlan> topics) {
     public static final int FIRST_CONTROLLER = 101;
 

@@ -26,7 +26,7 @@ public final class DrillReader {
     /**
      * Reads a drill that starts a cluster of its own.
      *
-     * @param file name of the file, for messages
+     * @param file path of the file, for messages and to find the drill that it is like
      */
     public static Drill read(String file, String text) {
         return read(file, text, null, "");
@@ -37,12 +37,13 @@ public final class DrillReader {
      * @param prefix for the names of the drill's topics
      */
     public static Drill read(String file, String text, Layout running, String prefix) {
-        YamlNode root = YamlNode.parse(file, text);
+        YamlNode root = Variant.complete(file, YamlNode.parse(file, text));
         if (root.fields().containsKey("soak")) {
             return soak(root);
         }
         Map<String, YamlNode> fields = root.fields(Set.of(
                 "name",
+                Variant.LIKE,
                 "promise",
                 "cluster",
                 "source",
@@ -85,9 +86,16 @@ public final class DrillReader {
                 throw fields.get("expect").wrong(measure.key() + " is measured only if a cut-power has may-lose");
             }
         }
-        SourcePlan.problem(drill).or(() -> TierPlan.problem(drill)).ifPresent(problem -> {
-            throw fields.get("steps").wrong(problem);
-        });
+        YamlNode fileSystem = fields.get("cluster").fields().get("file-system");
+        if (fileSystem != null && !drill.cutsPower()) {
+            throw fileSystem.wrong("file-system is for drills with a step cut-power");
+        }
+        Standalone.problem(drill)
+                .or(() -> SourcePlan.problem(drill))
+                .or(() -> TierPlan.problem(drill))
+                .ifPresent(problem -> {
+                    throw fields.get("steps").wrong(problem);
+                });
         return drill;
     }
 
@@ -111,6 +119,7 @@ public final class DrillReader {
                         settings(cluster),
                         Map.of(),
                         Maps.toMap(layout.brokers(), broker -> 2),
+                        FileSystemType.EXT4,
                         List.of()),
                 Optional.empty(),
                 Optional.empty(),
@@ -131,7 +140,7 @@ public final class DrillReader {
         return node;
     }
 
-    private static String name(YamlNode node) {
+    static String name(YamlNode node) {
         String name = node.text();
         if (!name.matches("[a-z0-9][a-z0-9-]{0,60}")) {
             throw node.wrong("a name may have only small letters, digits and hyphens");
@@ -171,9 +180,18 @@ public final class DrillReader {
     }
 
     private static ClusterPlan cluster(YamlNode node, Layout running, String prefix) {
-        Map<String, YamlNode> fields = node.fields(
-                Set.of("brokers", "controllers", "racks", "distance", "settings", "disks", "directories", "topics"));
-        Layout layout = running == null ? layout(fields) : running;
+        Map<String, YamlNode> fields = node.fields(Set.of(
+                "brokers",
+                "controllers",
+                "racks",
+                "distance",
+                "settings",
+                "disks",
+                "directories",
+                "standalone",
+                "file-system",
+                "topics"));
+        Layout layout = running != null ? running : Standalone.isAskedFor(node) ? Standalone.LAYOUT : layout(fields);
         Map<String, Map<String, String>> settings = settings(fields);
         Map<Integer, Integer> disks = byBroker(fields.get("disks"), layout, 16, 4096);
         Map<Integer, Integer> directories = byBroker(fields.get("directories"), layout, 2, 9);
@@ -185,7 +203,10 @@ public final class DrillReader {
         if (topics.isEmpty()) {
             throw fields.get("topics").wrong("a drill needs a topic");
         }
-        return new ClusterPlan(layout, distanceMs(fields), prefix, settings, disks, directories, topics);
+        FileSystemType fileSystem = fields.containsKey("file-system")
+                ? FileSystemType.read(fields.get("file-system"))
+                : FileSystemType.EXT4;
+        return new ClusterPlan(layout, distanceMs(fields), prefix, settings, disks, directories, fileSystem, topics);
     }
 
     private static long distanceMs(Map<String, YamlNode> cluster) {
@@ -275,24 +296,25 @@ public final class DrillReader {
         if (producers.stream().noneMatch(ProducerPlan::promises)) {
             throw node.wrong("a drill needs a producer with acks: all, because nothing else is guaranteed to survive");
         }
-        List<ConsumerPlan> consumers = new ArrayList<>();
-        if (fields.containsKey("consumers")) {
-            for (YamlNode item : fields.get("consumers").items()) {
-                Map<String, YamlNode> consumer = item.fields(Set.of("name", "members", "new-protocol"));
-                consumers.add(new ConsumerPlan(
-                        name(required(item, consumer, "name")),
-                        consumer.containsKey("members")
-                                ? (int) consumer.get("members").number(0, 10)
-                                : 0,
-                        consumer.containsKey("new-protocol")
-                                && consumer.get("new-protocol").flag()));
-            }
-        }
+        List<ConsumerPlan> consumers = fields.containsKey("consumers")
+                ? fields.get("consumers").items().stream()
+                        .map(item -> consumer(item, cluster))
+                        .toList()
+                : List.of();
         unique(node, producers.stream().map(ProducerPlan::name).toList());
         unique(node, consumers.stream().map(ConsumerPlan::name).toList());
         List<ProcessorPlan> processors = fields.containsKey("processors")
                 ? processors(fields.get("processors"), cluster, awaitsOffsets)
                 : List.of();
+        List<String> worked = consumers.stream()
+                .flatMap(consumer -> consumer.queue().stream())
+                .toList();
+        unique(node, worked);
+        if (processors.stream()
+                .flatMap(processor -> processor.to().stream())
+                .anyMatch(topic -> worked.contains(topic.name()))) {
+            throw node.wrong("a queue cannot read a topic to which a processor writes");
+        }
         List<TopicPlan> tables = fields.containsKey("tables")
                 ? fields.get("tables").items().stream()
                         .map(item -> table(item, cluster))
@@ -310,6 +332,28 @@ public final class DrillReader {
                         .map(TopicPlan::name)
                         .toList());
         return new WorkloadPlan(producers, consumers, processors, tables, queues);
+    }
+
+    private static ConsumerPlan consumer(YamlNode node, ClusterPlan cluster) {
+        Map<String, YamlNode> fields =
+                node.fields(Set.of("name", "members", "new-protocol", "checks-commits", "queue"));
+        if (fields.containsKey("queue")) {
+            node.fields(Set.of("name", "queue"));
+        }
+        int members =
+                fields.containsKey("members") ? (int) fields.get("members").number(0, 10) : 0;
+        boolean checksCommits = fields.containsKey("checks-commits")
+                && fields.get("checks-commits").flag();
+        if (checksCommits && members == 0) {
+            throw node.wrong("checks-commits is for a group, which needs members");
+        }
+        return new ConsumerPlan(
+                name(required(node, fields, "name")),
+                members,
+                fields.containsKey("new-protocol") && fields.get("new-protocol").flag(),
+                checksCommits || fields.containsKey("queue"),
+                Optional.ofNullable(fields.get("queue"))
+                        .map(queue -> topic(queue, cluster).name()));
     }
 
     private static TopicPlan queue(YamlNode node, ClusterPlan cluster) {

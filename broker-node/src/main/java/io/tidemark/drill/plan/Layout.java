@@ -25,7 +25,12 @@ public record Layout(List<Integer> brokers, List<Integer> controllers, Map<Strin
 
     /** Returns all nodes, controllers first, because brokers need them. */
     public List<Integer> nodes() {
-        return Stream.concat(controllers.stream(), brokers.stream()).toList();
+        return Stream.concat(controllers.stream(), brokers.stream()).distinct().toList();
+    }
+
+    /** True if there is only one node, which has both roles. */
+    public boolean isStandalone() {
+        return brokers.size() == 1 && brokers.equals(controllers);
     }
 
     /** Returns the name of the node's rack; "" if it has none. */

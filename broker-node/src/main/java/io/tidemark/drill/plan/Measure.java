@@ -30,6 +30,8 @@ public enum Measure {
     OLDEST_LOST_MS("oldest-lost-ms", Bound.ANY, "longest time from the ack of a missing record to the cut of power"),
     LOSS_NOTICES("loss-notices", Bound.ANY, "notices of health that records of the drill's topics may be missing"),
     LOST_UNNAMED("lost-unnamed", Bound.ANY, "missing records (acks=all) whose offsets no such notice covers"),
+    UNCLEAN_ELECTIONS("unclean-elections", Bound.ANY, "unclean elections of any partition, also of internal topics"),
+    HEALTH_LINES("health-lines", Bound.ANY, "problems and warnings that health still names after the faults"),
     COMMITTED("committed", new Bound(1, Long.MAX_VALUE), "transactions that processors committed"),
     ABORTED("aborted", Bound.ANY, "transactions that processors aborted, or left open when they crashed"),
     TORN("torn", Bound.exactly(0), "transactions of which read_committed delivered some results but not all"),
@@ -47,6 +49,10 @@ public enum Measure {
     KEYS_LOST("keys-lost", Bound.exactly(0), "keys of tables that a reader did not get with their last value"),
     TOMBSTONES_LEFT("tombstones-left", Bound.exactly(0), "tombstones that tables still have a minute after the faults"),
     JOBS_LOST("jobs-lost", Bound.exactly(0), "unacknowledged records of queues that their group never got again"),
+    COMMITS_LOST(
+            "commits-lost",
+            Bound.exactly(0),
+            "confirmed offsets of groups and acknowledgements of queues that were lost"),
     LEADER_MOVE_MS("leader-move-ms", Bound.ANY, "longest time from the fault of a disk to a partition's new leader"),
     MOVE_PAUSE_MS("move-pause-ms", Bound.ANY, "longest pause of a partition for a move between disks"),
     DISK_GAP("disk-gap", Bound.ANY, "percentage points between a broker's fullest and emptiest disk in the end"),
@@ -115,9 +121,9 @@ public enum Measure {
         };
     }
 
-    /** True if only drills with processors, tables or queues take this measure. */
+    /** True if only drills with processors, tables, queues or checked commits take this measure. */
     public boolean isOfFurtherClients() {
-        return isOfTransactions() || isOfTables() || this == JOBS_LOST;
+        return isOfTransactions() || isOfTables() || this == JOBS_LOST || this == COMMITS_LOST;
     }
 
     /** True if the measure needs a broker with several disks, and is reported only if the file expects it. */
@@ -128,7 +134,7 @@ public enum Measure {
     /** True if the measure needs disks, racks, backups, health, a source or a tier, and is reported only on request. */
     boolean isOnRequest() {
         return switch (this) {
-            case CUT_HOLD_MS, RESTORED, LOSS_NOTICES, LOST_UNNAMED -> true;
+            case CUT_HOLD_MS, RESTORED, LOSS_NOTICES, LOST_UNNAMED, UNCLEAN_ELECTIONS, HEALTH_LINES -> true;
             case SITE_RESUME_MS, FORECAST_MISSED, DISTANCE_PERCENT -> true;
             case SWITCH_MS, COPY_PAUSE_MS, RESETS, SET_ASIDE, UNSAVED -> true;
             case USUAL_P99_US, OUTAGE_P99_PERCENT, RESUME_MS, CATCH_UP_MS, GARBAGE -> true;
@@ -144,7 +150,10 @@ public enum Measure {
 
     /** True if the measure needs the metadata log or a command of Tidemark, so that a run on Kafka lacks it. */
     boolean isOfTidemark() {
-        return this == METADATA_DIFFERS || this == TAKE_OVERS || this == SITE_RESUME_MS || this == FORECAST_MISSED;
+        return switch (this) {
+            case METADATA_DIFFERS, TAKE_OVERS, SITE_RESUME_MS, FORECAST_MISSED, UNCLEAN_ELECTIONS, HEALTH_LINES -> true;
+            default -> false;
+        };
     }
 
     /** True if only drills with tables take this measure. */

@@ -1,6 +1,7 @@
 package io.tidemark.drill.plan;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -8,11 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the steps of a drill and refuses nodes and partitions that the drill does not have. */
 final class StepReader {
     private static final Set<String> COMMON = Set.of("at", "after", "do", "node", "as");
     private static final long MOST_DELAY_MS = 10_000;
+    private static final int MOST_ROUNDS = 1_000;
     private static final long MOST_JUMP_MS = 1_000_000_000;
 
     private final ClusterPlan cluster;
@@ -27,7 +30,7 @@ final class StepReader {
     List<Step> read(YamlNode node) {
         List<Step> steps = new ArrayList<>();
         long before = 0;
-        for (YamlNode item : node.items()) {
+        for (YamlNode item : node.items().stream().flatMap(StepReader::rounds).toList()) {
             Step step = step(item, before);
             if (step.atMs() < before) {
                 throw item.wrong("steps must be in the order of their times");
@@ -36,6 +39,22 @@ final class StepReader {
             steps.add(step);
         }
         return steps;
+    }
+
+    /** Returns the steps of all rounds of a {@code repeat}, or else the step itself. */
+    private static Stream<YamlNode> rounds(YamlNode item) {
+        if (!item.fields().containsKey("repeat")) {
+            return Stream.of(item);
+        }
+        Map<String, YamlNode> fields = item.fields(Set.of("repeat", "steps"));
+        List<YamlNode> round = DrillReader.required(item, fields, "steps").items();
+        for (YamlNode step : round) {
+            if (!step.fields().containsKey("after")) {
+                throw step.wrong("each step of a repeat needs after, and cannot be another repeat");
+            }
+        }
+        return Collections.nCopies((int) fields.get("repeat").number(1, MOST_ROUNDS), round).stream()
+                .flatMap(List::stream);
     }
 
     private Step step(YamlNode item, long beforeMs) {
@@ -116,8 +135,8 @@ final class StepReader {
         if (ofOne && !arguments.containsKey("partition")) {
             throw item.wrong("await " + until + " needs partition");
         }
-        if (until.equals("commits") && workload.processors().isEmpty()) {
-            throw item.wrong("await commits needs a processor in the workload");
+        if (until.equals("commits") && workload.processors().isEmpty() && !workload.checksCommits()) {
+            throw item.wrong("await commits needs a processor in the workload, or a consumer that checks its commits");
         }
         if (until.equals("explained") != arguments.containsKey("cause")) {
             throw item.wrong("cause is only for await explained, which needs it");

@@ -2,6 +2,7 @@ package io.tidemark.drill.plan;
 
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The clients that run while faults happen. Each producer and consumer uses all partitions of the drill's topics.
@@ -23,6 +24,11 @@ public record WorkloadPlan(
         queues = List.copyOf(queues);
     }
 
+    /** True if some consumer notices that a confirmed commit or acknowledgement is lost. */
+    public boolean checksCommits() {
+        return consumers.stream().anyMatch(ConsumerPlan::checksCommits);
+    }
+
     /** Returns the kind of client without which the measure is not taken, if this workload has none; else null. */
     String lacksFor(Measure measure) {
         if (measure.isOfTransactions() && processors.isEmpty()) {
@@ -30,6 +36,9 @@ public record WorkloadPlan(
         }
         if (measure == Measure.JOBS_LOST && queues.isEmpty()) {
             return "queue";
+        }
+        if (measure == Measure.COMMITS_LOST && !checksCommits()) {
+            return "consumer with checks-commits or queue";
         }
         return measure.isOfTables() && tables.isEmpty() ? "table" : null;
     }
@@ -54,8 +63,11 @@ public record WorkloadPlan(
      * @param members size of the consumer group that shares the partitions; 0 for a single consumer to which all are
      *     assigned
      * @param newProtocol true if the group has {@code group.protocol=consumer}
+     * @param checksCommits true if it notices a lost commit, as the member of a queue always does
+     * @param queue the only topic that it reads, as the member of a share group with that topic's name
      */
-    public record ConsumerPlan(String name, int members, boolean newProtocol) {}
+    public record ConsumerPlan(
+            String name, int members, boolean newProtocol, boolean checksCommits, Optional<String> queue) {}
 
     /**
      * A client that reads one topic and writes a result for each record to other topics, in transactions that also

@@ -34,7 +34,15 @@ final class YamlNode {
     private final String name;
     private final Node node;
 
+    /** The fields that replace those of the node; null if its own count. */
+    private final Map<String, YamlNode> replaced;
+
     private YamlNode(String file, String name, Node node) {
+        this(file, name, node, null);
+    }
+
+    private YamlNode(String file, String name, Node node, Map<String, YamlNode> replaced) {
+        this.replaced = replaced;
         this.file = file;
         this.name = name;
         this.node = node;
@@ -98,6 +106,9 @@ final class YamlNode {
 
     /** Returns the fields by name, in the order of the file, whatever their names. */
     Map<String, YamlNode> fields() {
+        if (replaced != null) {
+            return new LinkedHashMap<>(replaced);
+        }
         if (!(node instanceof MappingNode mapping)) {
             throw wrong(name + " must be fields, NAME: VALUE");
         }
@@ -112,6 +123,11 @@ final class YamlNode {
             }
         }
         return fields;
+    }
+
+    /** Returns a value at the same line with these fields, which may come from several files. */
+    YamlNode withFields(Map<String, YamlNode> fields) {
+        return new YamlNode(file, name, node, fields);
     }
 
     List<YamlNode> items() {

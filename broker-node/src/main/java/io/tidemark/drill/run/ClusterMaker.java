@@ -83,8 +83,15 @@ final class ClusterMaker {
         if (kafka && !plan.directories().isEmpty()) {
             throw new DrillException("only a cluster of Tidemark gets several disks for a drill");
         }
+        boolean standalone = plan.layout().isStandalone();
+        if (standalone && (kafka || secure)) {
+            throw new DrillException(
+                    "a drill with cluster.standalone runs only on a plain Tidemark: leave out --target and --secure");
+        }
         Surroundings surroundings = surroundings(drill, work);
-        DrillCluster cluster = kafka ? kafka(drill, work, surroundings) : tidemark(drill, work, surroundings);
+        DrillCluster cluster = kafka
+                ? kafka(drill, work, surroundings)
+                : standalone ? standalone(plan, work, surroundings) : tidemark(drill, work, surroundings);
         if (drill.cutsPower()) {
             cluster.nodes().forEach(node -> mountLoopDisks(drill, cluster, node));
         }
@@ -96,8 +103,7 @@ final class ClusterMaker {
         if (secure) {
             cluster.secure();
         } else {
-            cluster.format();
-            cluster.up();
+            cluster.formatAndStart();
         }
         return cluster;
     }
@@ -125,8 +131,7 @@ final class ClusterMaker {
         if (secure) {
             cluster.query("secure");
         } else {
-            cluster.format();
-            cluster.up();
+            cluster.formatAndStart();
         }
         return cluster;
     }
@@ -151,7 +156,7 @@ final class ClusterMaker {
         return new Surroundings(
                 network,
                 drill.needsFuse() ? new SlowDisks(programs, work) : null,
-                drill.cutsPower() ? new LoopDisks(work) : null,
+                drill.cutsPower() ? new LoopDisks(work, drill.cluster().fileSystem()) : null,
                 drill.jumpsClocks() ? new Clocks(work, drill.cluster().layout().nodes()) : null);
     }
 
@@ -179,6 +184,16 @@ final class ClusterMaker {
                 data,
                 plan.layout(),
                 surroundings);
+    }
+
+    private DrillCluster standalone(ClusterPlan plan, Path work, Surroundings surroundings) {
+        List<String> settings = new ArrayList<>(
+                List.of(loops.apply(plan.layout().brokers().getFirst()).strip()));
+        for (String role : List.of("all", "controller", "broker")) {
+            plan.settings().getOrDefault(role, Map.of()).forEach((key, value) -> settings.add(key + "=" + value));
+        }
+        return new StandaloneCluster(
+                scripts, work.resolve("cluster"), FreePorts.block(), settings, plan.layout(), surroundings);
     }
 
     String inventory(ClusterPlan plan, Surroundings surroundings) {

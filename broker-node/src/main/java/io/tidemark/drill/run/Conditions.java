@@ -115,7 +115,7 @@ final class Conditions {
             case "full-isr" -> this::isFull;
             case "repaired" -> rot::isRepaired;
             case "acks" -> acks();
-            case "commits" -> load.processors().commits();
+            case "commits" -> load.commits();
             case "no-leader" -> () -> looks(partition, view -> view.leader() < 0);
             case "new-leader" -> newLeader(partition);
             case "isr-size" ->

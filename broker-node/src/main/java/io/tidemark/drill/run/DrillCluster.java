@@ -30,7 +30,7 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
  * Controls the cluster that a drill acts on, through the cluster's script. The cluster is either one that the drill has
  * started in a directory of its own (Tidemark or a real Kafka), or a running one that the user named.
  */
-final class DrillCluster {
+sealed class DrillCluster permits StandaloneCluster {
     private final boolean kafka;
     private final boolean own;
     private final List<String> launcher;
@@ -71,6 +71,26 @@ final class DrillCluster {
         this.data = data;
         this.layout = layout;
         this.bootstrap = Tool.output(with(this.script, "bootstrap")).strip();
+        this.surroundings = surroundings;
+    }
+
+    /** Takes a cluster of the drill's own whose script only reports. The subclass starts and stops the nodes. */
+    DrillCluster(
+            List<String> script,
+            List<String> metadataLog,
+            Path data,
+            String bootstrap,
+            Layout layout,
+            Surroundings surroundings) {
+        this.kafka = false;
+        this.own = true;
+        this.launcher = List.of();
+        this.script = List.copyOf(script);
+        this.metadataLog = List.copyOf(metadataLog);
+        this.processes = new Servers(data, this.script);
+        this.data = data;
+        this.layout = layout;
+        this.bootstrap = bootstrap;
         this.surroundings = surroundings;
     }
 
@@ -259,8 +279,9 @@ final class DrillCluster {
         return Tool.json(Tool.run(with(script, "racks", "--json")).out());
     }
 
-    void format() {
+    void formatAndStart() {
         query("format");
+        up();
     }
 
     void up() {

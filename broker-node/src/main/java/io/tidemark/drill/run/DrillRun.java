@@ -9,6 +9,7 @@ import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.Findings;
+import io.tidemark.drill.judge.HealthLines;
 import io.tidemark.drill.judge.LossWarnings;
 import io.tidemark.drill.judge.PartitionMeasures;
 import io.tidemark.drill.judge.Promises;
@@ -275,6 +276,9 @@ final class DrillRun {
         Map<TopicPartition, List<ReadRecord>> records = new HashMap<>();
         attempt("reading back", () -> records.putAll(load.readBack()));
         problems.addAll(load.failures());
+        if (drill.workload().checksCommits()) {
+            add(Measure.COMMITS_LOST, load.lostCommits());
+        }
         sampler.close();
         Reckoning reckoning = new Reckoning();
         List<Fault> faults = injector.faults();
@@ -309,6 +313,14 @@ final class DrillRun {
                 && Stream.of(Measure.LOSS_NOTICES, Measure.LOST_UNNAMED)
                         .anyMatch(drill.bounds().ofAll()::containsKey)) {
             attempt("asking health", () -> add(LossWarnings.judge(cluster.health(), withExcused)));
+        }
+        if (!cluster.isKafka() && drill.bounds().ofAll().containsKey(Measure.UNCLEAN_ELECTIONS)) {
+            attempt(
+                    "reading the elections",
+                    () -> add(Measure.UNCLEAN_ELECTIONS, new MetadataLog(cluster).uncleanElections()));
+        }
+        if (!cluster.isKafka() && drill.bounds().ofAll().containsKey(Measure.HEALTH_LINES)) {
+            attempt("asking health", () -> add(Measure.HEALTH_LINES, lastingHealthLines()));
         }
         if (forecasts != null) {
             add(forecasts.judge(faults, shown.values(), found.get(Measure.LOST)));
@@ -369,6 +381,27 @@ final class DrillRun {
                 ballast.put(partition, view.isr());
             }
         });
+    }
+
+    /** Some warnings, such as that of a late heartbeat, outlast their cause by a minute. */
+    private List<String> lastingHealthLines() {
+        List<String> lines = new ArrayList<>();
+        Waiting.atMost(SETTLE_S, () -> {
+            List<String> now = HealthLines.of(cluster.health());
+            if (lines.isEmpty()) {
+                now.forEach(line -> journal.tell("health says: " + line));
+            }
+            lines.clear();
+            lines.addAll(now);
+            return lines.isEmpty();
+        });
+        return lines;
+    }
+
+    private void add(Measure measure, List<String> cases) {
+        Findings findings = new Findings();
+        findings.addAll(measure, cases);
+        add(findings);
     }
 
     private void add(Findings findings) {

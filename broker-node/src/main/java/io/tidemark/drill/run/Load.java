@@ -1,7 +1,9 @@
 package io.tidemark.drill.run;
 
+import com.google.common.collect.Maps;
 import io.tidemark.drill.AckLedger;
 import io.tidemark.drill.DrillException;
+import io.tidemark.drill.QueueTopic;
 import io.tidemark.drill.ReadBack;
 import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.SteadyWriter;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.TopicPartition;
@@ -27,13 +30,17 @@ import org.apache.kafka.common.TopicPartition;
 /** Runs the producers and consumers of a drill, and records what was acknowledged to them or delivered to them. */
 final class Load {
     private static final int FIRST_ACKS = 20;
+    private static final int SOME_COMMITS = 3;
     private static final int LIMIT_S = 60;
 
     private final String bootstrap;
     private final List<TopicPartition> partitions;
     private final List<Writing> writings = new ArrayList<>();
-    private final Map<String, List<WatchedConsumer>> readers = new TreeMap<>();
+    private final Map<String, List<Receiver>> readers = new TreeMap<>();
     private final Set<String> groups = new TreeSet<>();
+    /** The names of the consumers that check their commits. */
+    private final Set<String> checking = new TreeSet<>();
+
     private final Processors processors;
     private final Tables tables;
     private final HeldQueues queues;
@@ -60,17 +67,23 @@ final class Load {
         List<String> topics =
                 partitions.stream().map(TopicPartition::topic).distinct().toList();
         for (ConsumerPlan consumer : plan.consumers()) {
-            List<WatchedConsumer> members = new ArrayList<>();
-            if (consumer.members() == 0) {
+            List<Receiver> members = new ArrayList<>();
+            if (consumer.queue().isPresent()) {
+                members.add(new QueueWorker(
+                        new QueueTopic(bootstrap, consumer.queue().get())));
+                groups.add(consumer.queue().get());
+            } else if (consumer.members() == 0) {
                 members.add(WatchedConsumer.assigned(bootstrap, consumer.name(), partitions));
             }
             String group = run + "-" + consumer.name();
             for (int number = 1; number <= consumer.members(); number++) {
-                members.add(WatchedConsumer.member(
-                        bootstrap, group, consumer.name() + "-" + number, topics, consumer.newProtocol()));
+                members.add(WatchedConsumer.member(bootstrap, group, consumer.name() + "-" + number, topics, consumer));
                 groups.add(group);
             }
             readers.put(consumer.name(), members);
+            if (consumer.checksCommits()) {
+                checking.add(consumer.name());
+            }
         }
         plan.processors().forEach(processor -> groups.add(processor.name()));
         plan.queues().forEach(queue -> groups.add(queue.name()));
@@ -108,19 +121,24 @@ final class Load {
         tables.start();
         queues.start();
         writings.forEach(writing -> writing.writer.start());
-        readers.values().forEach(members -> members.forEach(WatchedConsumer::start));
+        readers.values().forEach(members -> members.forEach(Receiver::start));
         for (Writing writing : writings) {
             long first = Math.min(FIRST_ACKS, writing.plan.count());
             Waiting.until(
                     "the first acks of " + writing.plan.name(), LIMIT_S, () -> writing.ledger.ackedCount() >= first);
         }
         for (TopicPartition partition : partitions) {
-            readers.forEach((name, members) -> Waiting.until(
-                    "the first records for " + name,
-                    LIMIT_S,
-                    () -> members.stream()
-                            .anyMatch(member -> !member.reads(partition).isEmpty())));
+            readersOf(partition)
+                    .forEach((name, members) -> Waiting.until(
+                            "the first records for " + name,
+                            LIMIT_S,
+                            () -> members.stream()
+                                    .anyMatch(member -> !member.reads(partition).isEmpty())));
         }
+    }
+
+    private Map<String, List<Receiver>> readersOf(TopicPartition partition) {
+        return Maps.filterValues(readers, members -> members.getFirst().covers(partition));
     }
 
     /** Returns the number of records acknowledged with acks=all so far. */
@@ -183,7 +201,7 @@ final class Load {
         processors.stop();
         tables.stop();
         queues.stop();
-        readers.values().forEach(members -> members.forEach(WatchedConsumer::stop));
+        readers.values().forEach(members -> members.forEach(Receiver::stop));
     }
 
     /** Returns the ids of the drill's groups; none before the start, when the groups do not exist yet. */
@@ -197,7 +215,7 @@ final class Load {
         for (TopicPartition partition : partitions) {
             records.put(partition, ReadBack.all(bootstrap, partition, told(partition)));
         }
-        for (Map.Entry<String, List<WatchedConsumer>> reader : readers.entrySet()) {
+        for (Map.Entry<String, List<Receiver>> reader : readers.entrySet()) {
             try {
                 Waiting.until(
                         reader.getKey() + " to receive everything", 30, () -> hasSeen(reader.getValue(), records));
@@ -225,15 +243,37 @@ final class Load {
         return Math.max(acked, given + 1);
     }
 
-    private boolean hasSeen(List<WatchedConsumer> members, Map<TopicPartition, List<ReadRecord>> records) {
+    private boolean hasSeen(List<Receiver> members, Map<TopicPartition, List<ReadRecord>> records) {
         for (TopicPartition partition : partitions) {
             Set<ReadRecord> seen = new HashSet<>();
             members.forEach(member -> seen.addAll(member.reads(partition)));
-            if (!seen.containsAll(records.get(partition))) {
+            if (members.getFirst().covers(partition) && !seen.containsAll(records.get(partition))) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Returns a condition that holds once each processor, and each consumer that checks them, has new commits. */
+    BooleanSupplier commits() {
+        BooleanSupplier ofProcessors = processors.commits();
+        Map<String, Long> before = Maps.toMap(checking, this::checkedCommits);
+        return () -> ofProcessors.getAsBoolean()
+                && checking.stream().allMatch(name -> checkedCommits(name) >= before.get(name) + SOME_COMMITS);
+    }
+
+    private long checkedCommits(String consumer) {
+        return readers.get(consumer).stream()
+                .mapToLong(Receiver::checkedCommits)
+                .sum();
+    }
+
+    /** Returns a line for each confirmed commit or acknowledgement that a consumer found lost. */
+    List<String> lostCommits() {
+        return readers.values().stream()
+                .flatMap(List::stream)
+                .flatMap(member -> member.lostCommits().stream())
+                .toList();
     }
 
     /** Returns the consumers that ended early, with their errors. */
@@ -260,7 +300,7 @@ final class Load {
                         writing.ledger.failedCount()))
                 .toList();
         List<Reader> all = new ArrayList<>();
-        readers.forEach((name, members) -> {
+        readersOf(partition).forEach((name, members) -> {
             List<ReadRecord> reads = new ArrayList<>();
             members.forEach(member -> reads.addAll(member.reads(partition)));
             all.add(new Reader(name, reads));

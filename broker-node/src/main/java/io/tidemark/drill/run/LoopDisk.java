@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.disk.BootEvidence;
 import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
+import io.tidemark.drill.plan.FileSystemType;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,10 +16,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
- * A disk that can lose power: an ext4 on a loop device, whose image is in memory. A shutdown of the file system drops
+ * A disk that can lose power: a file system on a loop device, whose image is in memory. A shutdown of the file system drops
  * all that is only in its page cache. Linux and root only. One thread at a time may call.
  */
 final class LoopDisk {
@@ -34,14 +34,29 @@ final class LoopDisk {
     private static final int ROOM_FOR_TEARS = 4 << 20;
 
     /**
-     * By default ext4 commits its journal every 5 s, and writes a file out when it replaces another. Both would hide a
-     * missing sync. Discards give the memory of deleted files back.
+     * How a file system is made and mounted.
+     *
+     * @param options keep the file system from syncing by itself, which would hide a missing sync
      */
-    private static final String OPTIONS = "loop,commit=600,noauto_da_alloc,discard";
+    private record Recipe(String debianPackage, List<String> mkfs, String options) {
+        static Recipe of(FileSystemType type) {
+            return switch (type) {
+                // By default ext4 commits its journal every 5 s, and writes a file out when it replaces another.
+                case EXT4 -> new Recipe("e2fsprogs", List.of("-b4096", "-m0"), ",commit=600,noauto_da_alloc");
+                // XFS writes its log out every 30 s, which only a setting of the whole machine could change.
+                case XFS -> new Recipe("xfsprogs", List.of(), "");
+                case BTRFS -> new Recipe("btrfs-progs", List.of(), ",commit=300");
+            };
+        }
+    }
 
     private final String xfsIo = program("xfs_io", "xfsprogs");
+    private final FileSystemType type;
     private final Path image;
     private final Path directory;
+
+    /** The device number that the files have had since the last mount. On Btrfs it is not that of the loop device. */
+    private Object mounted;
 
     /** The lengths of the files before the last shutdown. */
     private final Map<File, Long> lengths = new HashMap<>();
@@ -57,8 +72,11 @@ final class LoopDisk {
      *
      * @param place a new directory for the image
      */
-    LoopDisk(Path place, Path directory) {
-        String mkfs = program("mkfs.ext4", "e2fsprogs");
+    LoopDisk(Path place, Path directory, FileSystemType type) {
+        this.type = type;
+        Recipe recipe = Recipe.of(type);
+        List<String> mkfs = new ArrayList<>(List.of(program("mkfs." + type.key(), recipe.debianPackage()), "-q"));
+        mkfs.addAll(recipe.mkfs());
         try {
             this.directory = Files.createDirectories(directory).toRealPath();
             Disks.mount(place, MEGABYTES);
@@ -66,12 +84,13 @@ final class LoopDisk {
             try (RandomAccessFile sparse = new RandomAccessFile(image.toFile(), "rw")) {
                 sparse.setLength((long) MEGABYTES << 20);
             }
-            Tool.output(List.of(mkfs, "-q", "-b4096", "-m0", image.toString()));
+            Tool.output(DrillCluster.with(mkfs, image.toString()));
             mount();
             // Kafka refuses a data directory with this folder.
-            Files.delete(directory.resolve("lost+found"));
+            Files.deleteIfExists(directory.resolve("lost+found"));
         } catch (DrillException e) {
-            throw new DrillException("cuts of power need root and loop devices: " + e.getMessage(), e);
+            throw new DrillException(
+                    "cuts of power need root, loop devices and " + type.key() + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -85,7 +104,14 @@ final class LoopDisk {
     }
 
     private void mount() {
-        Tool.output(List.of("mount", "-t", "ext4", "-o", OPTIONS, image.toString(), directory.toString()));
+        // Discards give the memory of deleted files back.
+        String options = "loop,discard" + Recipe.of(type).options();
+        Tool.output(List.of("mount", "-t", type.key(), "-o", options, image.toString(), directory.toString()));
+        try {
+            mounted = Files.getAttribute(directory, "unix:dev");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**
@@ -100,9 +126,8 @@ final class LoopDisk {
             Disks.below(directory).stream().filter(File::isFile).forEach(file -> lengths.put(file, file.length()));
             writes = TornWrites.before(directory);
             Files.writeString(marker, MARKER_TEXT);
-            Optional<Path> device = device();
-            if (device.isEmpty()
-                    || !Files.getAttribute(device.get(), "unix:rdev").equals(Files.getAttribute(marker, "unix:dev"))) {
+            // No other file system can have that number while the image still has its loop device.
+            if (!hasDevice() || !mounted.equals(Files.getAttribute(marker, "unix:dev"))) {
                 Files.delete(marker);
                 throw new DrillException(
                         "the cut of power is refused: " + directory + " is not on the disk that the drill has made");
@@ -115,15 +140,15 @@ final class LoopDisk {
         Tool.output(List.of(xfsIo, "-x", "-c", "shutdown", marker.toString()));
     }
 
-    /** Returns the loop device of the image; empty if it has none. */
-    private Optional<Path> device() {
+    /** True if the image is attached to a loop device. */
+    private boolean hasDevice() {
         try (DirectoryStream<Path> devices = Files.newDirectoryStream(Path.of("/sys/block"), "loop*")) {
             for (Path device : devices) {
                 if (backingFile(device).equals(image + "\n")) {
-                    return Optional.of(Path.of("/dev").resolve(device.getFileName()));
+                    return true;
                 }
             }
-            return Optional.empty();
+            return false;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -142,7 +167,7 @@ final class LoopDisk {
     void mountAgain() {
         Disks.unmount(directory);
         // While the device exists, a mount would get the old file system with its cache.
-        Waiting.until("the release of " + directory, RELEASE_S, () -> device().isEmpty());
+        Waiting.until("the release of " + directory, RELEASE_S, () -> !hasDevice());
         mount();
     }
 
@@ -173,13 +198,16 @@ final class LoopDisk {
     /**
      * Tears the writes that the last shutdown has dropped, and returns the names of the torn files.
      *
-     * @param wasRunning true if the node had a process at the shutdown; only then can a controller have begun another entry
+     * @param wasRunning true if the node had a process at the shutdown; only then can it have begun another entry or frame
      */
     List<Path> tear(boolean wasRunning) {
         try {
             List<Path> torn = new ArrayList<>();
             // A full disk has no block for the torn bytes.
             if (Files.getFileStore(directory).getUsableSpace() >= ROOM_FOR_TEARS) {
+                if (wasRunning && TornFrame.tear(directory)) {
+                    torn.add(directory.resolve("journal"));
+                }
                 torn.addAll(writes.tear());
                 if (wasRunning) {
                     torn.addAll(TornWrites.tearNextEntry(directory));

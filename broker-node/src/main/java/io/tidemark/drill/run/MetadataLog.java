@@ -57,16 +57,10 @@ final class MetadataLog {
 
     /** Returns the elections of an active controller after the entry with this index. */
     List<TakeOver> takeOvers(long index) {
-        Tool.Ended ended = cluster.metadataLog("dump", "--json", "--from", Long.toString(index));
-        if (ended.status() != 0) {
-            throw new DrillException(
-                    "cannot read the metadata log: " + ended.err().strip());
-        }
         List<TakeOver> takeOvers = new ArrayList<>();
         long term = Long.MAX_VALUE;
         int active = -1;
-        for (String line : ended.out().lines().toList()) {
-            JsonNode row = Tool.json(line);
+        for (JsonNode row : entriesFrom(index)) {
             int controller = row.path("cause").path("controller").asInt(-1);
             if (controller < 0) {
                 continue;
@@ -84,13 +78,37 @@ final class MetadataLog {
         return takeOvers;
     }
 
+    /** Returns a line for each unclean election of any partition. */
+    List<String> uncleanElections() {
+        List<String> elections = new ArrayList<>();
+        for (JsonNode entry : entriesFrom(0)) {
+            for (JsonNode record : entry.path("records")) {
+                if (record.path("recovering").asBoolean(false)) {
+                    elections.add(record.path("topic").asText() + "-" + record.path("partition") + " at index "
+                            + entry.path("index"));
+                }
+            }
+        }
+        return elections;
+    }
+
+    private List<JsonNode> entriesFrom(long index) {
+        Tool.Ended ended = cluster.metadataLog("dump", "--json", "--from", Long.toString(index));
+        if (ended.status() != 0) {
+            throw new DrillException(
+                    "cannot read the metadata log: " + ended.err().strip());
+        }
+        return ended.out().lines().map(Tool::json).toList();
+    }
+
     /**
      * Returns the damages in the logs of the controllers; empty if there are none. The drill's own cluster has stopped, so
      * its directories are read. The controllers of a running cluster are asked.
      */
     List<String> damages() {
         List<String> words = new ArrayList<>();
-        if (cluster.isOwn()) {
+        // The command of a standalone node names its directory already.
+        if (cluster.isOwn() && !cluster.layout().isStandalone()) {
             cluster.controllers()
                     .forEach(node -> words.addAll(
                             List.of("--dir", cluster.directory(node).toString())));

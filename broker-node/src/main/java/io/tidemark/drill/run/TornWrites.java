@@ -59,6 +59,7 @@ final class TornWrites {
         long sinceMs = System.currentTimeMillis() - RECENT_MS;
         List<File> newestFirst = Disks.below(directory).stream()
                 .filter(file -> file.isFile() && !file.getName().equals(Disks.FILLER))
+                .filter(file -> !file.getName().endsWith(TornFrame.SUFFIX))
                 .filter(file -> file.lastModified() >= sinceMs)
                 .sorted(Comparator.comparingLong(File::lastModified).reversed())
                 .toList();

@@ -1,33 +1,54 @@
 package io.tidemark.drill.run;
 
 import io.tidemark.drill.ReadRecord;
+import io.tidemark.drill.plan.WorkloadPlan.ConsumerPlan;
 import io.tidemark.node.ClientSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Runs an unmodified Kafka consumer, in a group or with assigned partitions, and records everything it receives. */
-final class WatchedConsumer {
+final class WatchedConsumer implements Receiver {
     private static final long COMMIT_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration CHECK = Duration.ofSeconds(1);
+
+    private enum Commits {
+        NONE,
+        UNCHECKED,
+        CHECKED
+    }
 
     private final KafkaConsumer<String, String> consumer;
-    private final boolean commits;
+    private final Commits commits;
     private final Thread thread;
     private final Map<TopicPartition, List<ReadRecord>> reads = new HashMap<>();
+    private final Set<String> lostCommits = new CopyOnWriteArraySet<>();
+
+    /** The offsets of the last commit that was confirmed. */
+    private Map<TopicPartition, OffsetAndMetadata> confirmed = Map.of();
+
+    private final AtomicLong checkedCommits = new AtomicLong();
     private volatile boolean stopping;
     private volatile String failure;
 
-    private WatchedConsumer(Map<String, Object> settings, boolean commits, String name) {
+    private WatchedConsumer(Map<String, Object> settings, Commits commits, String name) {
         this.consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         this.commits = commits;
         this.thread = new Thread(this::read, name);
@@ -35,14 +56,14 @@ final class WatchedConsumer {
     }
 
     static WatchedConsumer assigned(String bootstrap, String name, List<TopicPartition> partitions) {
-        WatchedConsumer consumer = new WatchedConsumer(settings(bootstrap, name), false, name);
+        WatchedConsumer consumer = new WatchedConsumer(settings(bootstrap, name), Commits.NONE, name);
         consumer.consumer.assign(partitions);
         return consumer;
     }
 
     /** Like {@link #assigned}, with read_committed. */
     static WatchedConsumer ofCommitted(String bootstrap, String name, List<TopicPartition> partitions) {
-        WatchedConsumer consumer = new WatchedConsumer(committedSettings(bootstrap, name), false, name);
+        WatchedConsumer consumer = new WatchedConsumer(committedSettings(bootstrap, name), Commits.NONE, name);
         consumer.consumer.assign(partitions);
         return consumer;
     }
@@ -55,11 +76,10 @@ final class WatchedConsumer {
     }
 
     /** @param group id of the consumer group */
-    static WatchedConsumer member(
-            String bootstrap, String group, String name, List<String> topics, boolean newProtocol) {
+    static WatchedConsumer member(String bootstrap, String group, String name, List<String> topics, ConsumerPlan plan) {
         Map<String, Object> settings = settings(bootstrap, name);
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-        if (newProtocol) {
+        if (plan.newProtocol()) {
             settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "consumer");
             // This client asks for its topics before its first poll, and so before the drill has created them.
             settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
@@ -67,7 +87,8 @@ final class WatchedConsumer {
             settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
             settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 1_000);
         }
-        WatchedConsumer consumer = new WatchedConsumer(settings, true, name);
+        WatchedConsumer consumer =
+                new WatchedConsumer(settings, plan.checksCommits() ? Commits.CHECKED : Commits.UNCHECKED, name);
         consumer.consumer.subscribe(topics);
         return consumer;
     }
@@ -87,12 +108,13 @@ final class WatchedConsumer {
         return settings;
     }
 
-    void start() {
+    @Override
+    public void start() {
         thread.start();
     }
 
-    /** Ends the thread; {@link #reads} still returns the records. */
-    void stop() {
+    @Override
+    public void stop() {
         stopping = true;
         consumer.wakeup();
         try {
@@ -102,12 +124,28 @@ final class WatchedConsumer {
         }
     }
 
-    /** Returns the error that ended the consumer early, or null. */
-    String failure() {
+    @Override
+    public String failure() {
         return failure;
     }
 
-    List<ReadRecord> reads(TopicPartition partition) {
+    @Override
+    public boolean covers(TopicPartition partition) {
+        return true;
+    }
+
+    @Override
+    public long checkedCommits() {
+        return checkedCommits.get();
+    }
+
+    @Override
+    public List<String> lostCommits() {
+        return List.copyOf(lostCommits);
+    }
+
+    @Override
+    public List<ReadRecord> reads(TopicPartition partition) {
         synchronized (reads) {
             return List.copyOf(reads.getOrDefault(partition, List.of()));
         }
@@ -120,7 +158,9 @@ final class WatchedConsumer {
                 for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) {
                     note(record);
                 }
-                if (commits && System.nanoTime() - committed > COMMIT_EVERY_NANOS) {
+                if (commits == Commits.CHECKED) {
+                    checkAndCommit();
+                } else if (commits == Commits.UNCHECKED && System.nanoTime() - committed > COMMIT_EVERY_NANOS) {
                     committed = System.nanoTime();
                     // Commits only recorded reads: records that are not committed are delivered again.
                     consumer.commitAsync();
@@ -132,6 +172,29 @@ final class WatchedConsumer {
             }
         } finally {
             consumer.close(CloseOptions.timeout(Duration.ofSeconds(2)));
+        }
+    }
+
+    /** A commit would hide the loss of the one before it, so none is sent until that one has been read back. */
+    private void checkAndCommit() {
+        try {
+            Map<TopicPartition, OffsetAndMetadata> stored = consumer.committed(confirmed.keySet(), CHECK);
+            confirmed.forEach((partition, offset) -> {
+                OffsetAndMetadata found = stored.get(partition);
+                if (found == null || found.offset() < offset.offset()) {
+                    lostCommits.add("the group has lost its commit of offset " + offset.offset() + " of " + partition);
+                }
+            });
+            Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+            consumer.assignment()
+                    .forEach(partition ->
+                            positions.put(partition, new OffsetAndMetadata(consumer.position(partition, CHECK))));
+            consumer.commitSync(positions, CHECK);
+            confirmed = positions;
+            checkedCommits.addAndGet(positions.isEmpty() ? 0 : 1);
+        } catch (RetriableException | RebalanceInProgressException | CommitFailedException e) {
+            // The coordinator is away, or the group rebalances. The next poll tries again.
+            return;
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -289,6 +290,63 @@ class DrillReaderTest {
                         "start rack b, 7",
                         "reassign partition drill-x-orders-0 to 3,1");
         assertThat(drill.expectedOf("drill-x-orders-1", false)).containsOnlyKeys(Measure.CHANGES);
+    }
+
+    @Test
+    void repeatIsReadAsTheStepsOfAllItsRounds() {
+        String twice = SOUND.replace(
+                "- {at: 2s, do: start, node: victim}",
+                "- {repeat: 2, steps: [{after: 1s, do: start, node: victim}, {after: 0s, do: kill, node: victim}]}");
+
+        assertThat(read(twice).steps())
+                .extracting(step -> step.action().key())
+                .containsExactly("kill", "configure", "start", "kill", "start", "kill", "reassign");
+        assertThatThrownBy(() -> read(twice.replace("after: 1s", "at: 2s")))
+                .hasMessageContaining("each step of a repeat needs after");
+    }
+
+    @Test
+    void variantTakesTheFieldsThatItLacksFromItsModel(@TempDir Path folder) throws IOException {
+        Files.writeString(folder.resolve("example.yaml"), SOUND);
+        String file = folder.resolve("other.yaml").toString();
+        String text = "name: other\nlike: example\ncluster: {settings: {broker: {c.d: 1}}}\nlength: 9s\n";
+
+        Drill variant = DrillReader.read(file, text);
+
+        assertThat(variant.name()).isEqualTo("other");
+        assertThat(variant.lengthMs()).isEqualTo(9_000);
+        assertThat(variant.cluster().settings()).isEqualTo(Map.of("broker", Map.of("c.d", "1")));
+        assertThat(variant.cluster().topics()).isEqualTo(read(SOUND).cluster().topics());
+        assertThat(variant.steps()).isEqualTo(read(SOUND).steps());
+        assertThatThrownBy(() -> DrillReader.read(file, text.replace("example", "absent")))
+                .hasMessageContaining("absent.yaml cannot be read");
+        Files.writeString(Path.of(file), text);
+        assertThatThrownBy(() -> DrillReader.read(file, text.replace("example", "other")))
+                .hasMessageContaining("is itself like another one");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "file-system: zfs | cut-power | {name: a} | one of: ext4, xfs, btrfs",
+                "file-system: xfs | kill | {name: a} | is for drills with a step cut-power",
+                "standalone: true, brokers: 1 | kill | {name: a} | unknown key brokers",
+                "standalone: true | wipe | {name: a} | wipe is not possible with cluster.standalone",
+                "standalone: true | kill | {name: a, checks-commits: true} | needs members",
+                "standalone: true | kill | {name: a, queue: t, members: 2} | unknown key members",
+                "standalone: true | kill | {name: a, queue: u} | has no topic u"
+            })
+    void clusterOrConsumerThatCannotWorkIsRefused(String cluster, String action, String consumer, String message) {
+        String text = """
+                name: a
+                promise: b
+                cluster: {%s, topics: [{name: t}]}
+                steps: [{at: 0s, do: %s, node: 1}]
+                workload: {producers: [{name: p, acks: all}], consumers: [%s]}
+                length: 1s
+                """.formatted(cluster, action, consumer);
+        assertThatThrownBy(() -> read(text)).isInstanceOf(PlanException.class).hasMessageContaining(message);
     }
 
     private static String instead(String step) {

@@ -50,6 +50,7 @@ class ReportsTest {
               processors: [{name: c, from: t, to: [u]}]
               tables: [{name: k}]
               queues: [{name: q}]
+              consumers: [{name: w, queue: t}]
             steps: []
             length: 1s
             expect: {full-isr-ms: {most: 9, advisory: true}, t-0: {repeated: {most: 3}}}

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.tidemark.broker.TestSoftware;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.drill.plan.FileSystemType;
 import io.tidemark.drill.run.Network.Cable;
 import io.tidemark.drill.run.Network.Quality;
 import java.io.BufferedReader;
@@ -40,6 +41,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks with a socket, a file and a clock that the faults of running nodes really take effect. Each test is skipped if
@@ -285,16 +288,21 @@ class DisturbancesTest {
 
     /** Returns a disk that can lose power, at the directory {@code name}. */
     private LoopDisk loopDisk(String name) throws Exception {
-        TestSoftware.require(TestSoftware.POWER_CUTS);
+        return loopDisk(name, FileSystemType.EXT4);
+    }
+
+    private LoopDisk loopDisk(String name, FileSystemType type) throws Exception {
+        TestSoftware.require(type == FileSystemType.XFS ? TestSoftware.XFS : TestSoftware.POWER_CUTS);
         Path place = directory.resolve("image of " + name);
-        LoopDisk disk = new LoopDisk(place, directory.resolve(name));
+        LoopDisk disk = new LoopDisk(place, directory.resolve(name), type);
         opened.add(() -> List.of(directory.resolve(name), place).forEach(Disks::unmount));
         return disk;
     }
 
-    @Test
-    void cutOfPowerKeepsOnlySyncedDataAlsoIfAnotherNamespaceHasTheMount() throws Exception {
-        LoopDisk disk = loopDisk("node");
+    @ParameterizedTest
+    @EnumSource(names = {"EXT4", "XFS"})
+    void cutOfPowerKeepsOnlySyncedDataAlsoIfAnotherNamespaceHasTheMount(FileSystemType type) throws Exception {
+        LoopDisk disk = loopDisk("node", type);
         Process neighbour = new ProcessBuilder("unshare", "--mount", "sh", "-c", "echo ready; read line").start();
         opened.add(neighbour::destroyForcibly);
         assertThat(neighbour.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");

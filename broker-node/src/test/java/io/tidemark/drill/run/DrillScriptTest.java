@@ -112,6 +112,44 @@ class DrillScriptTest {
         assertThat(result.status).as(result.output).isZero();
     }
 
+    /** Proves that the checks of the drills of power can fail: this node syncs only the topic, through its journal. */
+    @Test
+    void lostCommitsAndUncleanElectionsAreFound() throws Exception {
+        TestSoftware.require(TestSoftware.POWER_CUTS);
+        Path file = Files.writeString(directory.resolve("unsynced.yaml"), """
+                name: unsynced
+                promise: Nothing is lost.
+                cluster:
+                  standalone: true
+                  settings: {broker: {log.durability: replicated, log.unsynced.max.ms: 0}}
+                  topics: [{name: orders, configs: {flush.messages: 1}}]
+                workload:
+                  producers: [{name: steady, acks: all, rate: 100}]
+                  consumers: [{name: group, members: 1, checks-commits: true}]
+                keeps: {controllers: none, replicas: none}
+                steps:
+                  # The journal begins after a hundred syncs.
+                  - {repeat: 20, steps: [{after: 0s, do: await, until: acks}]}
+                  - {after: 0s, do: await, until: commits}
+                  - {after: 0s, do: cut-power, node: 1}
+                  - {after: 0s, do: start, node: 1}
+                  - {after: 0s, do: await, until: commits}
+                length: 1s
+                expect: {unclean-elections: 0}
+                """);
+
+        Result result = drill("run", file.toString(), "--data", directory.toString(), "--report", directory.toString());
+
+        assertThat(result.status).as(result.output).isEqualTo(1);
+        JsonNode measures = new ObjectMapper()
+                .readTree(directory.resolve("unsynced.json").toFile())
+                .path("measures");
+        assertThat(result.output).contains("unsynced bytes, and journal ");
+        assertThat(measures.at("/lost/value").asLong(-1)).isZero();
+        assertThat(measures.at("/commits-lost/examples").toString()).contains("the group has lost its commit");
+        assertThat(measures.at("/unclean-elections/examples").toString()).contains("__consumer_offsets-");
+    }
+
     @Test
     void rackAndActiveControllerAreUnpluggedForATime() throws Exception {
         TestSoftware.require(TestSoftware.HOSTS);
