@@ -77,6 +77,11 @@ public final class ConsoleCluster implements AutoCloseable {
         admin = GroupClients.admin(brokers);
     }
 
+    /** Returns a cluster that acknowledges without a sync, so that {@link #cutPower} can take records from it. */
+    static ConsoleCluster withoutSyncs(Path root, boolean secured) throws Exception {
+        return new ConsoleCluster(root, secured, 1, (_, keys) -> keys.put("log.durability", "replicated"));
+    }
+
     private Map<String, String> secured(int plain, int clients) {
         Map<String, String> keys = new HashMap<>(tls);
         keys.put("listeners", "PLAINTEXT://127.0.0.1:" + plain + ",SASL_SSL://127.0.0.1:" + clients);

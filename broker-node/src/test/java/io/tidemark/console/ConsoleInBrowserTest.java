@@ -122,7 +122,8 @@ class ConsoleInBrowserTest {
 
     @Test
     void recordsThatMayBeMissingAreNamedAndDismissed() throws Exception {
-        start(false);
+        cluster = ConsoleCluster.withoutSyncs(root, false);
+        browser = new Browser(cluster.brokers.console(1));
         Map<Integer, List<Integer>> replicas = new HashMap<>();
         IntStream.range(0, 5).forEach(partition -> replicas.put(partition, List.of(2)));
         cluster.admin

@@ -106,7 +106,7 @@ class LossNoticesTest {
     @Test
     void lossesAreNamedUntilAnOperatorDismissesThem(@TempDir Path root) throws Exception {
         LogLevels.set(AuditLog.LOGGER, "INFO");
-        cluster = new ConsoleCluster(root, true);
+        cluster = ConsoleCluster.withoutSyncs(root, true);
         loseRecords();
         String orders = "acknowledged records of orders-0 may be missing from offset 0 on";
         String risky = "acknowledged records of risky-0 may be missing from offset 10 on";

@@ -2,6 +2,7 @@ package io.tidemark.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.node.DirectoryIdentity;
 import io.tidemark.server.NodeClasses;
 import io.tidemark.server.ProcessCluster;
 import java.io.IOException;
@@ -98,7 +99,7 @@ class BackupRecipeTest {
                     .hasSize(2)
                     .allSatisfy(disk -> assertThat(disk).isDirectoryContaining("glob:**/" + TOPIC + "-*"));
 
-            List<String> identities = identities(cluster);
+            List<DirectoryIdentity> identities = identities(cluster);
 
             String output = run(COPY_DIRECTORIES, cluster);
             assertThat(root.resolve("backup").toFile().list())
@@ -125,11 +126,12 @@ class BackupRecipeTest {
                 .toList();
     }
 
-    private static List<String> identities(ProcessCluster cluster) throws Exception {
-        List<String> all = new ArrayList<>();
+    private static List<DirectoryIdentity> identities(ProcessCluster cluster) throws Exception {
+        List<DirectoryIdentity> all = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             for (Path disk : directories(cluster, id)) {
-                all.add(Files.readString(disk.resolve("meta.properties")));
+                // The file's format changes when the broker begins a journal.
+                all.add(DirectoryIdentity.read(disk).orElseThrow());
             }
         }
         return all;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("core")
 class BrokerSettingsTest {
-    private static LogSettings.Disk disk(String key, String value) {
+    private static LogSettings.Disk disk(String durability, String key, String value) {
         BrokerConfig config = BrokerConfig.from(new ConfigReader(
                 "test",
                 Map.of(
@@ -25,6 +25,8 @@ class BrokerSettingsTest {
                         "data",
                         "listeners",
                         "PLAINTEXT://127.0.0.1:9092",
+                        "log.durability",
+                        durability,
                         key,
                         value)));
         return BrokerSettings.topicDefaults(config).log().disk();
@@ -32,9 +34,13 @@ class BrokerSettingsTest {
 
     @Test
     void flushIntervalsOfABrokerApplyToItsTopics() {
-        assertThat(disk("log.flush.interval.messages", "1").synced()).isTrue();
-        assertThat(disk("log.flush.interval.messages", "2").synced()).isFalse();
-        assertThat(disk("log.flush.interval.messages", "2").flush().records()).isEqualTo(2);
-        assertThat(disk("log.flush.interval.ms", "50").flush().ms()).isEqualTo(50);
+        assertThat(disk("replicated", "log.flush.interval.messages", "1").synced())
+                .isTrue();
+        assertThat(disk("replicated", "log.flush.interval.messages", "2").synced())
+                .isFalse();
+        assertThat(disk("fsync", "log.flush.interval.messages", "2").synced()).isTrue();
+        assertThat(disk("fsync", "log.flush.interval.messages", "2").flush().records())
+                .isEqualTo(2);
+        assertThat(disk("fsync", "log.flush.interval.ms", "50").flush().ms()).isEqualTo(50);
     }
 }

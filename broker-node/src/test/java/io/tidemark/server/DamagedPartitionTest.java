@@ -262,6 +262,9 @@ class DamagedPartitionTest {
     }
 
     private static void flip(Path file, String text, int before) throws IOException {
+        // A journaled write reaches its segment a moment after its acknowledgement.
+        StoredLog.eventually(
+                () -> assertThat(file).content(StandardCharsets.ISO_8859_1).contains(text));
         byte[] bytes = Files.readAllBytes(file);
         bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text) - before] ^= 1;
         Files.write(file, bytes, StandardOpenOption.WRITE);

@@ -265,7 +265,8 @@ class IdempotentProducerTest {
                 expected.remove(Integer.valueOf(1));
             }
             assertThat(read).isEqualTo(expected);
-            assertThat(lastProducerEpoch(3 - follower)).isGreaterThan((short) 0);
+            StoredLog.eventually(
+                    () -> assertThat(lastProducerEpoch(3 - follower)).isGreaterThan((short) 0));
         }
     }
 

@@ -569,9 +569,12 @@ class UncleanReturnTest {
         }
     }
 
-    @Test
-    void theOnlyReplicaComesBackWhateverHappenedToIt(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of())) {
+    /** With fsync, no record of a torn end was acknowledged. */
+    @ParameterizedTest
+    @CsvSource({"fsync, true", "replicated, false"})
+    void theOnlyReplicaComesBackWhateverHappenedToIt(String durability, boolean cleanAfterTornEnd, @TempDir Path root)
+            throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of("log.durability", durability))) {
             createTopic(cluster, 1, 1);
             cluster.awaitIsr(TOPIC, 0, 1);
             write(cluster, 20);
@@ -586,7 +589,7 @@ class UncleanReturnTest {
             cluster.start(1);
             assertThat(awaitLeader(cluster).history().cleanSince(0))
                     .as("something was cut")
-                    .isFalse();
+                    .isEqualTo(cleanAfterTornEnd);
             Awaitility.await().until(() -> !cluster.partition(TOPIC, 0).recovering());
             int recovered = cluster.partition(TOPIC, 0).leaderEpoch();
             assertThat(read(cluster)).isEqualTo(acked);
@@ -601,7 +604,7 @@ class UncleanReturnTest {
     /** After a restart of the machine, the only replica of each topic comes back with a torn end. */
     @Test
     void topicThatSyncsEachRecordHasLostNothingAfterALossOfPower(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of("log.durability", "replicated"))) {
             createTopic(cluster, 1, 1);
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
                 admin.createTopics(List.of(new NewTopic("synced", 1, (short) 1).configs(Map.of("flush.messages", "1"))))

@@ -431,6 +431,8 @@ class SeveralDisksTest {
 
     @Test
     void diskThatFailsWhileItsLogsCloseLeavesTheOtherClean() throws Exception {
+        // Only a log that was never synced must still write to its folder when it closes.
+        ofFirst.put("log.durability", "replicated");
         start(1, "a", "b");
         MoreFiles.deleteRecursively(
                 root.resolve("a").resolve(TOPIC + "-" + partitionsOn("a").get(0)));

@@ -63,19 +63,29 @@ class BatchCostTest {
     /**
      * The wake-ups are those for the request, and for a response and a fetch of each follower. A consumer adds its next
      * fetch. A client whose connection is on another thread than the partition adds hand-offs, but a follower never does.
+     * With fsync, each replica also wakes for its frame. Each follower fetches once during its sync and once after it, and
+     * gets an answer to the first of these.
      */
     @ParameterizedTest
     @CsvSource({
-        // loops, threads, consumers, most wake-ups, most bytes
-        "1, 1, 0, 5, 32000",
-        "4, 1, 0, 5, 32000",
-        "16, 1, 3, 8, 50000",
-        "4, 4, 0, 7, 32000",
+        // durability, loops, threads, consumers, most wake-ups, most bytes
+        "replicated, 1, 1, 0, 5, 32000",
+        "replicated, 4, 1, 0, 5, 32000",
+        "replicated, 16, 1, 3, 8, 50000",
+        "replicated, 4, 4, 0, 7, 32000",
+        "fsync, 1, 1, 0, 12, 50000",
     })
     void smallBatchTakesFewSystemCallsWakeUpsAndBytes(
-            String loopCount, String threads, int consumers, long wakeUps, long bytes, @TempDir Path root)
+            String durability,
+            String loopCount,
+            String threads,
+            int consumers,
+            long wakeUps,
+            long bytes,
+            @TempDir Path root)
             throws Exception {
-        Map<String, String> settings = Map.of("num.network.threads", loopCount, "num.network.threads.min", threads);
+        Map<String, String> settings = Map.of(
+                "log.durability", durability, "num.network.threads", loopCount, "num.network.threads.min", threads);
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, settings);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
                 Clients clients = new Clients(cluster.bootstrap(), consumers)) {
@@ -99,8 +109,8 @@ class BatchCostTest {
             if (threads.equals("1")) {
                 // One thread wakes another with a write.
                 assertThat(cost(clients, loops, loop -> loop.counter("io", "syscw")))
-                        .as("writes: one for each replica")
-                        .isEqualTo(3);
+                        .as("writes: one for each replica, unless the journal has the batch")
+                        .isEqualTo(durability.equals("fsync") ? 0 : 3);
             }
         }
     }

@@ -12,6 +12,7 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.server.BrokerCluster;
 import io.tidemark.server.GroupClients;
 import io.tidemark.server.Scrape;
+import io.tidemark.server.StoredLog;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -278,6 +279,8 @@ class QueueFailoverTest {
     void q5_7_damagedBatchIsRepairedBeforeAMemberGetsIt(int position) throws Exception {
         start(Map.of(), Map.of());
         clients.write(JOBS, numbers(0, 100));
+        StoredLog stored = new StoredLog(cluster.directory(leader()).resolve("jobs-0"));
+        StoredLog.eventually(() -> assertThat(stored.batches()).isNotEmpty());
         try (FileChannel segment = FileChannel.open(
                 cluster.directory(leader()).resolve("jobs-0/00000000000000000000.log"), StandardOpenOption.WRITE)) {
             segment.write(ByteBuffer.wrap(new byte[] {64}), position);

@@ -78,10 +78,10 @@ class KafkaSourceTest {
         copies("4.4", false, Map.of());
         // The restart has raised the leader epoch. Kafka must say where in the gap the first one ends (M12).
         copy.awaitEnd(MIRROR, "thinned", 1, 6);
-        assertThat(StoredLog.of(copy.brokers, 1, new TopicPartition("thinned", 0))
+        StoredLog.eventually(() -> assertThat(StoredLog.of(copy.brokers, 1, new TopicPartition("thinned", 0))
                         .batches())
                 .extracting(batch -> batch.baseOffset() + "@" + batch.partitionLeaderEpoch())
-                .containsExactly("0@0", "1@0", "5@1");
+                .containsExactly("0@0", "1@0", "5@1"));
     }
 
     @Test
@@ -209,9 +209,10 @@ class KafkaSourceTest {
         copy.awaitEnd(MIRROR, "ancient", 1, 12);
         write(1, 10, "ancient", "shortened", "shortened");
         copy.awaitEnd(MIRROR, "ancient", 1, 13);
-        assertThat(OldFormatsTest.records(StoredLog.of(copy.brokers, 1, new TopicPartition("ancient", 0))
-                        .batches()))
-                .isEqualTo(OldFormatsTest.records(new StoredLog(folder("ancient-0")).batches()));
+        StoredLog.eventually(() -> assertThat(
+                        OldFormatsTest.records(StoredLog.of(copy.brokers, 1, new TopicPartition("ancient", 0))
+                                .batches()))
+                .isEqualTo(OldFormatsTest.records(new StoredLog(folder("ancient-0")).batches())));
         copy.awaitProgress(
                 MIRROR, "shortened", 1, row -> row.stopped() && row.stop().cutAt() == 1 && row.logEnd() == 2);
     }
