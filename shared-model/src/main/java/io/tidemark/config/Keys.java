@@ -283,20 +283,22 @@ public final class Keys {
                         .says("Most bytes of the journal of each data directory, through which its logs share their"
                                 + " syncs. It takes at most 5 % of the disk; with 0, each log syncs its own segment."),
                 number("log.unsynced.max.ms", 5_000, 0, MAX_INT)
-                        .says("Milliseconds within which a write is synced in the background, if the disk keeps up; 0"
-                                + " leaves that to the flush keys and the operating system."),
+                        .says(
+                                "With log.durability=replicated, the milliseconds within which a write is synced in the background, if the disk keeps up; 0"
+                                        + " leaves that to the flush keys and the operating system."),
                 number("log.flush.interval.bytes", 67_108_864, 1, MAX_LONG)
                         .says("Bytes of log after which it is synced to the disk."),
                 number("log.flush.interval.messages", MAX_LONG, 1, MAX_LONG)
                         .dynamic()
                         .topics("flush.messages")
-                        .says("Records after which a log is synced; with 1, only synced records are acknowledged."),
+                        .says(
+                                "Records after which a log is synced; with 1, only synced records are acknowledged even with log.durability=replicated."),
                 number("log.flush.interval.ms", 0, MAX_LONG)
                         .dynamic()
                         .topics("flush.ms")
                         .says(
-                                "Longest time in milliseconds that a write waits for a sync; by default only log.unsynced.max.ms"
-                                        + " limits it."),
+                                "Longest time in milliseconds that a write waits for the sync of its segment; by default this key"
+                                        + " sets no limit."),
                 integer("message.max.bytes", 1_048_588, 0, MAX_INT)
                         .dynamic()
                         .topics("max.message.bytes")
