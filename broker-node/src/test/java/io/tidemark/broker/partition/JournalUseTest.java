@@ -1,0 +1,105 @@
+package io.tidemark.broker.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Counts the work of partitions that use the journal (J11, J13), and follows them while a frame hangs or fails. */
+@Tag("core")
+class JournalUseTest {
+    private JournaledLoop loop;
+
+    @BeforeEach
+    void start() throws IOException {
+        loop = new JournaledLoop(256 << 10, 8);
+    }
+
+    /** Returns leaders whose first records are acknowledged, and begins to count. */
+    private List<PartitionHost> written(int count) {
+        List<PartitionHost> hosts = loop.leaders(0, count);
+        hosts.forEach(loop::produce);
+        loop.turns(10);
+        assertThat(loop.answers).hasSize(count).containsOnly("0");
+        loop.answers.clear();
+        loop.synced.clear();
+        loop.written.clear();
+        return hosts;
+    }
+
+    private static boolean isFrames(Path file) {
+        return file.toString().endsWith(".frames");
+    }
+
+    @Test
+    void writesOfOneTurnShareOneSync() {
+        written(50).forEach(loop::produce);
+        loop.turns(3);
+
+        assertThat(loop.answers).hasSize(50).containsOnly("1");
+        assertThat(loop.synced).singleElement().matches(JournalUseTest::isFrames);
+    }
+
+    @Test
+    void newLeaderEpochWaitsForTheFrameAndSyncsNothingElse() {
+        List<PartitionHost> hosts = written(10);
+        loop.frames.hang = true;
+        hosts.forEach(loop::produce);
+        loop.turns(3);
+        hosts.forEach(host -> loop.lead(host, 1));
+        hosts.forEach(loop::produce);
+        loop.turns(3);
+        assertThat(loop.answers).isEmpty();
+        assertThat(hosts).allMatch(host -> host.state().leaderEpoch() == 0);
+
+        loop.frames.resume();
+        loop.turns(5);
+
+        assertThat(hosts).allMatch(host -> host.log().epochs().epochAt(2) == 1 && host.highWatermark() == 3);
+        assertThat(loop.synced).hasSize(2).allMatch(JournalUseTest::isFrames);
+    }
+
+    @Test
+    void newLogsShareTheirSyncs() {
+        loop.synced.clear();
+        loop.leaders(0, 100).forEach(loop::produce);
+        loop.turns(10);
+
+        assertThat(loop.answers).hasSize(100).containsOnly("0");
+        assertThat(loop.synced)
+                .hasSizeLessThan(15)
+                .noneMatch(path -> path.toString().contains("/t-"));
+    }
+
+    @Test
+    void smallWritesReachTheirSegmentTogether() throws IOException {
+        PartitionHost host = written(1).getFirst();
+        for (int i = 0; i < 200; i++) {
+            loop.produce(host);
+            loop.turns(1);
+        }
+        loop.pass(200);
+
+        assertThat(loop.answers).hasSize(200);
+        List<Path> writes =
+                loop.written.stream().filter(file -> !isFrames(file)).toList();
+        assertThat(writes).hasSizeBetween(1, 3);
+        assertThat(loop.disk.size(writes.getFirst())).isEqualTo(host.sizeInBytes());
+    }
+
+    @Test
+    void failedFrameFailsTheDirectoryAndAcknowledgesNothing() {
+        List<PartitionHost> hosts = written(2);
+        loop.framesFail = true;
+        hosts.forEach(loop::produce);
+        loop.turns(3);
+
+        assertThat(loop.directory.failed()).isTrue();
+        assertThat(hosts).allMatch(host -> host.failed() && host.highWatermark() == 1);
+        assertThat(loop.answers).hasSize(2).doesNotContain("1");
+    }
+}
