@@ -118,4 +118,13 @@ class JournalDamageTest {
         rig.disk.flip(seal.file, seal.position + seal.length - 1);
         rig.startWhole();
     }
+
+    /** The manual lets an operator write a damaged meta.properties again, with format 1. */
+    @ParameterizedTest
+    @EnumSource
+    void journalIsReplayedAlthoughTheFormatWasWrittenByHand(Crash kind) throws IOException {
+        JournalRig rig = crashed(0, kind);
+        rig.disk.replace(JournalRig.META, JournalRig.PLAIN_FORMAT);
+        rig.startWhole();
+    }
 }
