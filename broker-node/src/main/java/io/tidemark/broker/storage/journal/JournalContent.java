@@ -39,6 +39,7 @@ public final class JournalContent implements AutoCloseable {
         private final ImmutableLongArray.Builder places = ImmutableLongArray.builder();
 
         private long end;
+        private boolean fromZero;
     }
 
     private final List<Disk.File> files = new ArrayList<>();
@@ -118,6 +119,7 @@ public final class JournalContent implements AutoCloseable {
                     .computeIfAbsent(entry.stamp(), _ -> new Entries());
             entries.places.add(place);
             entries.end = entry.to();
+            entries.fromZero |= entry.from() == 0;
             bytes += entry.length();
             frame.position(frame.position() + entry.length());
         }
@@ -142,6 +144,12 @@ public final class JournalContent implements AutoCloseable {
     public long end(PartitionId id, long stamp) {
         Entries entries = logs.getOrDefault(id, Map.of()).get(stamp);
         return entries == null ? 0 : entries.end;
+    }
+
+    /** True if the entries of a log with this stamp begin at offset 0. */
+    public boolean hasFirstBatch(PartitionId id, long stamp) {
+        Entries entries = logs.getOrDefault(id, Map.of()).get(stamp);
+        return entries != null && entries.fromZero;
     }
 
     /** Returns the highest end offset of the partition's entries under any stamp; 0 if it has none. */

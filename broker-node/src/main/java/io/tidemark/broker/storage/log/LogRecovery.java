@@ -135,8 +135,9 @@ public final class LogRecovery {
         RemoteBase remote = new RemoteBase(id, segments, index, guard);
         boolean tiered = remote.recover();
         if (segments.isEmpty()) {
-            // The first flush makes its name durable, and no record is durable before that.
-            segments.create(known.logStart());
+            // The first flush makes its name durable. A replay needs it at offset 0, because a batch may contain the
+            // log start offset.
+            segments.create(known.journal().hasFirstBatch(id, journal.stamp()) ? 0 : known.logStart());
         }
         if (!known.clean() && !known.newCache() && !DeviceCheck.run(id, segments, index, known)) {
             known = known.withLostWrites();

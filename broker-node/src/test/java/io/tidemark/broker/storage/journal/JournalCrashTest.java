@@ -45,6 +45,10 @@ class JournalCrashTest {
             case 4 -> rig.pass(JournalRig.FILE_MS);
             case 5 -> checkpoint(rig);
             case 6 -> truncate(log, random);
+            case 7 -> {
+                log.log.raiseLogStart(random.nextLong(log.acknowledged + 1));
+                rig.directory.files().checkpointLogStarts(() -> {});
+            }
             case 8 -> {
                 rig.delete(log);
                 // A replica that returns has its old topic id, and a new topic of that name has another.
@@ -148,5 +152,24 @@ class JournalCrashTest {
 
         assertThat(rig.disk.read(JournalRig.META)).isEqualTo(JournalRig.PLAIN_FORMAT);
         assertThat(Journal.exists(rig.disk, JournalRig.ROOT)).isFalse();
+    }
+
+    /** The disk decides by chance whether it keeps the name of the first segment. */
+    @Test
+    void newLogKeepsItsRecordsAboveALogStartInsideABatch() throws IOException {
+        for (int seed = 0; seed < 20; seed++) {
+            JournalRig rig = new JournalRig(SEED + seed);
+            TrackedLog log = rig.create(0, 1);
+            rig.append(log, 3);
+            rig.append(log, 3);
+            rig.settle();
+            log.log.raiseLogStart(1);
+            rig.directory.files().checkpointLogStarts(() -> {});
+
+            rig.crash(Crash.POWER);
+            rig.startWhole();
+
+            assertThat(log.log.logStartOffset()).isEqualTo(1);
+        }
     }
 }
