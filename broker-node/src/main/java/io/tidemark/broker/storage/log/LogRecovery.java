@@ -83,6 +83,9 @@ public final class LogRecovery {
     private Known known;
     private EpochHistory history = EpochHistory.EMPTY;
     private long end;
+    /** The end of the scan. The replay writes the batches behind it, so they are not synced, whatever the checkpoint says. */
+    private long replayedFrom;
+
     private int lastEpoch = -1;
     private boolean cut;
     /** True if the scan has skipped damage, and so has not seen the epochs that begin there. */
@@ -201,7 +204,9 @@ public final class LogRecovery {
 
         long synced = known.clean()
                 ? end
-                : Math.min(end, Math.max(known.recoveryPoint(), segments.first().base()));
+                : Math.min(
+                        replayedFrom,
+                        Math.max(known.recoveryPoint(), segments.first().base()));
         if (end < Math.max(known.highWatermark(), known.recoveryPoint()) || !unwritten && end < journaledEnd()) {
             // Called before beforeCut, which lowers the checkpoints that prove the loss.
             guard.beforeLoss();
@@ -324,6 +329,7 @@ public final class LogRecovery {
                 break;
             }
         }
+        replayedFrom = end;
         for (Segment segment : segments.from(first.base())) {
             if (segment != segments.active()) {
                 // This segment was scanned completely just now, so its whole index can be stored without reading the

@@ -5,6 +5,7 @@ import static io.tidemark.broker.storage.journal.JournalRig.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.journal.JournalRig.Crash;
+import io.tidemark.broker.storage.log.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -126,5 +127,26 @@ class JournalDamageTest {
         JournalRig rig = crashed(0, kind);
         rig.disk.replace(JournalRig.META, JournalRig.PLAIN_FORMAT);
         rig.startWhole();
+    }
+
+    @Test
+    void replayBelowTheRecoveryPointIsSyncedBeforeTheJournalIsDeleted() throws IOException {
+        for (int seed = 0; seed < 10; seed++) {
+            JournalRig rig = new JournalRig(seed);
+            TrackedLog log = rig.create(0, 1);
+            rig.append(log, 2);
+            rig.append(log, 2);
+            rig.settle();
+            log.log.flushNow();
+            rig.directory.files().checkpointRecoveryPoints();
+            rig.crash(Crash.POWER);
+            rig.disk.cut(
+                    ROOT.resolve("t-0").resolve(Segment.fileName(0)),
+                    log.written.get(0L).remaining());
+
+            rig.startWhole();
+            rig.crash(Crash.POWER);
+            rig.startWhole();
+        }
     }
 }
