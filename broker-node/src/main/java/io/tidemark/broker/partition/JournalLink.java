@@ -43,6 +43,18 @@ public final class JournalLink implements JournalWrite.Listener {
         added = true;
     }
 
+    /** Withholds the answers to the writes of that log. */
+    void forget(LogSyncs log) {
+        for (int left = logs.size(); left > 0; left--) {
+            LogSyncs owner = logs.remove();
+            JournalWrite write = writes.remove();
+            if (owner != log) {
+                logs.add(owner);
+                writes.add(write);
+            }
+        }
+    }
+
     /** Called when a log syncs its own segment, and acknowledgements wait for that. */
     void ownSync(long nowMs) {
         if (journal.ownSync(nowMs) && tickAtMs == NEVER) {

@@ -114,6 +114,14 @@ final class JournalUse implements BiConsumer<JournalTrack, JournalWrite> {
         }
     }
 
+    /** Called when the flushed log leaves its directory, whose journal may hang or fail afterwards. */
+    void leave() {
+        if (underWay > 0) {
+            link.forget(syncs);
+            underWay = 0;
+        }
+    }
+
     /** Pauses the partition until the journal has answered all its writes. Returns false if it has done so already. */
     boolean pauseUntilAnswered(WorkOrder.Next then) {
         if (underWay > 0) {

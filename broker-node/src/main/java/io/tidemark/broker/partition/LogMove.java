@@ -314,6 +314,7 @@ public final class LogMove {
 
     private void arrived() {
         transfer.arrived();
+        syncs.moved();
         partition.movedTo(target, transfer.claim());
         OpenPartition.LOG.info(
                 "[{}] moved from {} to {}; it paused for {} ms",

@@ -121,6 +121,11 @@ final class LogSyncs {
         countSynced();
     }
 
+    /** Called when the log has arrived on another disk. */
+    void moved() {
+        journal.leave();
+    }
+
     /** Called on the loop when the log keeps the journal from freeing a file. */
     void freeJournal() {
         SegmentLog log = partition.log();

@@ -2,6 +2,7 @@ package io.tidemark.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.storage.directory.LogDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -101,5 +102,43 @@ class JournalUseTest {
         assertThat(loop.directory.failed()).isTrue();
         assertThat(hosts).allMatch(host -> host.failed() && host.highWatermark() == 1);
         assertThat(loop.answers).hasSize(2).doesNotContain("1");
+    }
+
+    /** Moves a log to another disk while the frame with its last write hangs. */
+    private PartitionHost movedFromHangingFrame() throws IOException {
+        List<PartitionHost> hosts = written(2);
+        PartitionHost host = hosts.getFirst();
+        LogDirectory other = loop.open(Path.of("/other"), Runnable::run);
+        loop.frames.hang = true;
+        hosts.forEach(loop::produce);
+        host.moveTo(other, "1", () -> {});
+        loop.turns(50);
+        assertThat(host.directory()).isSameAs(other);
+        assertThat(loop.answers).containsExactly("1");
+        return host;
+    }
+
+    @Test
+    void movedLogDoesNotWaitForTheJournalThatItHasLeft() throws IOException {
+        PartitionHost host = movedFromHangingFrame();
+
+        loop.produce(host);
+        loop.lead(host, 1);
+        loop.turns(5);
+
+        assertThat(host.state().leaderEpoch()).isEqualTo(1);
+    }
+
+    @Test
+    void failedFrameDoesNotFailTheDiskToWhichItsLogHasMoved() throws IOException {
+        PartitionHost host = movedFromHangingFrame();
+
+        loop.framesFail = true;
+        loop.frames.resume();
+        loop.turns(3);
+
+        assertThat(loop.directory.failed()).isTrue();
+        assertThat(host.directory().failed()).isFalse();
+        assertThat(host.failed()).isFalse();
     }
 }
