@@ -157,7 +157,9 @@ public final class LogJournal {
     /** Blocking: gives a new log a synced {@code partition.metadata}. The caller syncs the folder if this returns true. */
     boolean syncIdentity() throws IOException {
         if (isNew) {
-            PartitionMetadata.writeAgain(segments.disk(), segments.directory(), id.topicId());
+            synchronized (segments.metadataLock) {
+                PartitionMetadata.writeAgain(segments.disk(), segments.directory(), id.topicId());
+            }
         }
         return isNew;
     }

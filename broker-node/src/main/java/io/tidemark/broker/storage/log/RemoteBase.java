@@ -61,7 +61,9 @@ record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, Check
     }
 
     private void markFolder() throws IOException {
-        PartitionMetadata.markAsTiered(segments.disk(), segments.directory(), id.topicId());
+        synchronized (segments.metadataLock) {
+            PartitionMetadata.markAsTiered(segments.disk(), segments.directory(), id.topicId());
+        }
     }
 
     /** Returns the producers at the base of a segment. Skips damage, which must not keep a segment from its deletion. */

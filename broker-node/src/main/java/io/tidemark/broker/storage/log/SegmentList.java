@@ -54,6 +54,9 @@ final class SegmentList {
 
     final SegmentNote note;
 
+    /** Guards {@code partition.metadata}, which the first flush and retention may write at the same time. */
+    final Object metadataLock = new Object();
+
     SegmentList(Disk disk, Path directory) {
         this(disk, directory, new ConcurrentSkipListMap<>());
     }

@@ -7,10 +7,12 @@ import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.ForwardingDisk;
 import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.log.FlushTask;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.RecentWrites;
 import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.model.PartitionId;
@@ -25,8 +27,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,5 +167,39 @@ class JournalThreadsTest {
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             file.truncate(synced);
         }
+    }
+
+    /** Retention stores the base of a tiered log beside a flush, and both write partition.metadata. */
+    @Test
+    void firstFlushKeepsTheMarkOfTheColdTier() throws Exception {
+        AtomicReference<Thread> beforeNextWrite = new AtomicReference<>();
+        Disk disk = new ForwardingDisk(new RealDisk()) {
+            @Override
+            public void put(Path path, byte[] content) throws IOException {
+                Thread other = path.endsWith(PartitionMetadata.NAME) ? beforeNextWrite.getAndSet(null) : null;
+                if (other != null) {
+                    other.start();
+                    Awaitility.await().until(() -> !other.isAlive() || other.getState() == Thread.State.BLOCKED);
+                }
+                super.put(path, content);
+            }
+        };
+        LogDirectory directory = open(disk, "boot");
+        TrackedLog log = create(directory, 0);
+        log.append(1, null);
+        log.log.retention().takeBase();
+        FutureTask<Object> retention = new FutureTask<>(() -> {
+            log.log.retention().deleteExpired(Runnable::run);
+            return null;
+        });
+        beforeNextWrite.set(new Thread(retention));
+
+        log.log.flushNow();
+        retention.get();
+
+        log.log.abandon();
+        assertThat(root.resolve("t-0").resolve(PartitionMetadata.NAME))
+                .content()
+                .contains("tiered: true");
     }
 }
