@@ -120,7 +120,8 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
 
     /** Puts the key on a last line, in the place of its earlier one. */
     private static String with(String text, String key, int number) {
-        return lineOf(key).matcher(text).replaceAll("").stripTrailing() + "\n" + key + "=" + number + "\n";
+        String others = lineOf(key).matcher(text).replaceAll("").stripTrailing();
+        return others + (others.isEmpty() ? "" : "\n") + key + "=" + number + "\n";
     }
 
     /** Writes and syncs the file. After a crash it is either complete or missing (R9.22). */
