@@ -56,8 +56,8 @@ final class LoopWiring implements Part {
      */
     private static final int RECENT_BYTES = 1 << 20;
 
-    /** The same if the journal reads every write, which may have to wait for a slow frame. */
-    private static final int JOURNALED_BYTES = 8 << 20;
+    /** The same for all loops together, if the journal reads every write, which may have to wait for a slow frame. */
+    private static final int JOURNALED_BYTES = 16 << 20;
 
     private final BrokerContext broker;
     private final Storage storage;
@@ -81,7 +81,7 @@ final class LoopWiring implements Part {
                 broker.config().log().unsyncedMaxMs(),
                 storage.drives().all().size(),
                 (int) Math.min(
-                        topicDefaults.log().disk().synced() ? JOURNALED_BYTES : RECENT_BYTES,
+                        topicDefaults.log().disk().synced() ? journaledBytes(count) : RECENT_BYTES,
                         Runtime.getRuntime().maxMemory() / 64 / count),
                 LoopSettings.EPOCHS_PER_TURN);
         List<PartitionLoop> loops = new ArrayList<>();
@@ -99,6 +99,11 @@ final class LoopWiring implements Part {
         }
         this.hosts = new AllHosts(partitions);
         this.publisher = new MetadataPublisher(replicaSettings, topicDefaults, partitions);
+    }
+
+    /** After a kill on a full disk, the start must be able to write what the rings held into the room of the reserve file. */
+    private static int journaledBytes(int loops) {
+        return Math.clamp(JOURNALED_BYTES / loops, RECENT_BYTES / 2, JOURNALED_BYTES / 2);
     }
 
     private PartitionPorts ports(BrokerThreads threads) {

@@ -5,6 +5,7 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.WriteSpeed;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.log.RecentWrites;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.MonoTime;
 import java.io.IOException;
@@ -73,8 +74,12 @@ final class LogWriter {
         SegmentLog log = partition.log();
         int bytes = log.stagedBytes();
         MonoTime begun = partition.loop().refreshTime();
+        RecentWrites recent = partition.loop().recentWrites();
+        if (recent != null) {
+            recent.writeTo(partition.directory().path());
+        }
         try {
-            log.write(partition.loop().recentWrites(), syncs.journals(bytes, log.stagedBatches()));
+            log.write(recent, syncs.journals(bytes, log.stagedBatches()));
         } catch (IOException e) {
             work.fail(e);
             return null;

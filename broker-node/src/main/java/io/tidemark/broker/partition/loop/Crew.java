@@ -4,6 +4,7 @@ import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.storage.log.RecentWrites;
 import io.tidemark.model.MonoTime;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -39,6 +40,9 @@ final class Crew implements HostedLoop {
             this.recentWrites = recentBytes == 0 ? null : new RecentWrites(recentBytes);
         }
     }
+
+    /** The most segments whose held writes one turn stores, so that thousands of quiet logs do not hold up a loop together. */
+    private static final int MOST_STORED = 64;
 
     private final PartitionLoop[] loops;
     private final ThreadState state;
@@ -163,12 +167,19 @@ final class Crew implements HostedLoop {
         }
     }
 
+    /** Ends after a slow write, so that the loops get a turn before the next. */
     private void storeHeldWrites() {
-        MonoTime begun = now;
-        if (state.recentWrites != null && state.recentWrites.storeDue(begun.ms())) {
+        for (int i = 0; state.recentWrites != null && i < MOST_STORED; i++) {
+            MonoTime begun = state.recentWrites.nextDeadlineMs() <= now.ms() ? loops[0].refreshTime() : now;
+            Path directory = state.recentWrites.storeDue(begun.ms());
+            if (directory == null) {
+                return;
+            }
             long tookMs = loops[0].refreshTime().since(begun);
+            state.stalls.wrote(directory, tookMs * 1_000_000);
             if (tookMs > LoopServices.USUAL_WRITE_MS) {
                 loops[0].wroteSlowly(tookMs);
+                return;
             }
         }
     }

@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -22,9 +23,6 @@ public final class RecentWrites {
     /** Held writes reach their files within twice this time, so that tools which read the files miss little. */
     private static final long HOLD_MS = 100;
 
-    /** The most segments that one turn stores, so that thousands of quiet logs do not hold up a loop together. */
-    private static final int MOST_STORED = 64;
-
     private final int capacity;
 
     /** Null until the first copy. */
@@ -34,7 +32,7 @@ public final class RecentWrites {
     private volatile long taken;
 
     /** A segment that began to hold writes with this one. It may have stored them since. */
-    private record Holder(HeldWrites writes, Kept first) {}
+    private record Holder(HeldWrites writes, Kept first, Path directory) {}
 
     /** Oldest first. Only the writer uses this and the following fields. */
     private final ArrayDeque<Holder> holders = new ArrayDeque<>();
@@ -43,6 +41,7 @@ public final class RecentWrites {
     private long dueBelow;
 
     private long storeAtMs = Long.MAX_VALUE;
+    private Path directory;
 
     public RecentWrites(int capacity) {
         this.capacity = capacity;
@@ -98,7 +97,7 @@ public final class RecentWrites {
         }
         long used = taken % capacity;
         long at = used + length <= capacity ? taken : taken - used + capacity;
-        storeBelow(at + length - capacity, Integer.MAX_VALUE);
+        storeBelow(at + length - capacity);
         taken = at + length;
         VarHandle.storeStoreFence();
         int into = (int) (at % capacity);
@@ -116,20 +115,30 @@ public final class RecentWrites {
     }
 
     void holds(HeldWrites writes, Kept first) {
-        holders.add(new Holder(writes, first));
+        holders.add(new Holder(writes, first, directory));
     }
 
-    /** Called once in each turn. Stores the writes that were held long enough, and returns true if there may have been some. */
-    public boolean storeDue(long nowMs) {
-        boolean due = nowMs >= storeAtMs;
-        if (due && storeBelow(dueBelow, MOST_STORED)) {
+    /** Names the data directory of the writes that follow, so that a slow one can be blamed on its disk. */
+    public void writeTo(Path dataDirectory) {
+        directory = dataDirectory;
+    }
+
+    /**
+     * Stores the writes of one segment that has held them long enough, and returns its data directory; null if there is none.
+     * Called at least once in each turn.
+     */
+    public Path storeDue(long nowMs) {
+        if (nowMs >= storeAtMs) {
+            if (holdsBelow(dueBelow)) {
+                return storeOldest();
+            }
             storeAtMs = Long.MAX_VALUE;
         }
         if (storeAtMs == Long.MAX_VALUE && !holders.isEmpty()) {
             dueBelow = taken;
             storeAtMs = nowMs + HOLD_MS;
         }
-        return due;
+        return null;
     }
 
     /** Returns when {@link #storeDue} has work, in monotonic milliseconds; {@link Long#MAX_VALUE} if no write is held. */
@@ -139,20 +148,25 @@ public final class RecentWrites {
 
     /** Stores all held writes, because no turn may call {@link #storeDue} any more. */
     public void storeAll() {
-        storeBelow(Long.MAX_VALUE, Integer.MAX_VALUE);
+        storeBelow(Long.MAX_VALUE);
         storeAtMs = Long.MAX_VALUE;
     }
 
-    /** Stores at most so many segments whose held writes begin below that count of bytes. Returns true if none is left. */
-    private boolean storeBelow(long count, int most) {
-        for (int stored = 0; !holders.isEmpty() && holders.element().first.at < count; stored++) {
-            if (stored == most) {
-                return false;
-            }
-            Holder oldest = holders.remove();
-            oldest.writes.storeIfFirst(oldest.first);
+    /** Stores the segments whose held writes begin below that count of bytes. */
+    private void storeBelow(long count) {
+        while (holdsBelow(count)) {
+            storeOldest();
         }
-        return true;
+    }
+
+    private boolean holdsBelow(long count) {
+        return !holders.isEmpty() && holders.element().first.at < count;
+    }
+
+    private Path storeOldest() {
+        Holder oldest = holders.remove();
+        oldest.writes.storeIfFirst(oldest.first);
+        return oldest.directory;
     }
 
     private boolean copy(long at, int bytes, ByteBuffer target, int into) {
