@@ -52,6 +52,7 @@ class KeysOfKafkaTest {
             "log.dir.rebuild.delay.ms",
             "log.dir.reserve.bytes",
             "log.durability",
+            "log.journal.bytes",
             "log.scrub.interval.ms",
             "log.unsynced.max.ms",
             "mirror.sources.dir",

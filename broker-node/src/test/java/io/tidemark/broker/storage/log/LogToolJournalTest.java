@@ -2,6 +2,8 @@ package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.common.TopicPartition;
+import io.tidemark.server.StoredLog;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.journal.PreparedJournal;
 import io.tidemark.node.NodeDirectory;
@@ -164,6 +166,8 @@ class LogToolJournalTest {
                     .split(" ");
             assertThat(run(compare).out()).contains("2 replicas agree");
 
+            StoredLog stored = StoredLog.of(cluster, 2, new TopicPartition("t", 0));
+            StoredLog.eventually(() -> assertThat(stored.batches()).anyMatch(batch -> batch.lastOffset() == last));
             cluster.kill(2);
             try (FileChannel segment = FileChannel.open(
                     cluster.directory(2).resolve("t-0").resolve(Segment.fileName(0)), StandardOpenOption.WRITE)) {
