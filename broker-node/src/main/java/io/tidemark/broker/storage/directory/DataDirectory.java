@@ -145,6 +145,10 @@ public final class DataDirectory implements AutoCloseable {
         Set<LogName> expected = checkpoints.names();
         expected.addAll(losses.lastRun().syncedLogs());
         Set<LogName> missing = folders.list(expected, checkpoints.written());
+        expected.removeAll(missing);
+        expected.removeAll(foundNames());
+        checkpoints.forget(expected);
+        folders.deleteRemains();
         missing.removeAll(new RenameNote(disk, root).secondNames(foundNames()));
         losses.listed(foundNames(), missing);
         if (cleanBrokerEpoch.isEmpty() && disk.exists(root.resolve(CleanShutdownFile.NAME))) {

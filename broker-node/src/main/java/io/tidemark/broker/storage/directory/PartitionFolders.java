@@ -38,13 +38,16 @@ final class PartitionFolders {
     private final List<FoundLog> found = new ArrayList<>();
     private final List<Path> unidentified = new ArrayList<>();
 
+    /** The folders of removed logs and of unfinished ones, until {@link #deleteRemains}. */
+    private final List<Path> remains = new ArrayList<>();
+
     PartitionFolders(Disk disk, Path root) {
         this.disk = disk;
         this.root = root;
     }
 
     /**
-     * Finds the logs, and deletes the remains of removed partitions. Returns the logs that are missing: the expected
+     * Finds the logs, and the remains of removed partitions. Returns the logs that are missing: the expected
      * ones that were not removed, and those that do not name their topic. A log is not missing if a crash has cut its
      * creation short, because its first sync would have stored its topic.
      *
@@ -57,7 +60,7 @@ final class PartitionFolders {
             Path path = root.resolve(name);
             if (name.endsWith(Disk.DELETED_SUFFIX)) {
                 removed.add(withoutTopicId(name));
-                disk.delete(path);
+                remains.add(path);
                 continue;
             }
             if (LogName.parse(name).isPresent()) {
@@ -70,7 +73,7 @@ final class PartitionFolders {
                     missing.remove(logName.get());
                 } else if (isUnwritten(path, logName.filter(expected::contains).isPresent() || hasOwnFiles(path))) {
                     logName.filter(log -> !written.contains(log)).ifPresent(missing::remove);
-                    disk.delete(path);
+                    remains.add(path);
                 } else {
                     unidentified.add(path);
                     // An empty log that no checkpoint lists yet may be a new one of this directory, too.
@@ -90,6 +93,14 @@ final class PartitionFolders {
         }
         missing.removeIf(log -> removed.contains(withoutTopicId(removedName(log, TopicId.ZERO))));
         return missing;
+    }
+
+    /** Call this once no checkpoint names these logs. Until then, their folders show that they are not lost. */
+    void deleteRemains() throws IOException {
+        for (Path folder : remains) {
+            disk.delete(folder);
+        }
+        remains.clear();
     }
 
     /** True if the folder has a note or a part of its topic id, as a new log whose other files a loss of power has taken. */

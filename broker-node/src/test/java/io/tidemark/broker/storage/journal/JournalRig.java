@@ -218,8 +218,7 @@ final class JournalRig {
         }
         // Two crashes in a row can leave the name of a deleted log in a checkpoint, and then that log counts as
         // missing.
-        assertThat(directory.files().state().doubted())
-                .noneMatch(log -> logs.containsKey(new LogName(log.topic(), log.partition())));
+        assertThat(directory.files().state().doubted()).isEmpty();
         directory.files().judged(1, true);
         assertThat(disk.read(META)).isEqualTo(PLAIN_FORMAT);
         assertThat(disk.exists(ROOT.resolve(JournalState.FOLDER))).isFalse();
