@@ -14,7 +14,7 @@ workload:
     - {name: reader}
 steps:
   - {at: 30s, do: slow-disk, node: 3, delay: 400ms, for: 16s}
-  - {at: 47s, do: await, until: explained, cause: "waiting for broker 3*writes to *broker-3"}
+  - {at: 47s, do: await, until: explained, cause: "waiting for broker 3*broker 3: *broker-3 took"}
 length: 48s
 expect:
   changes: {least: 4}

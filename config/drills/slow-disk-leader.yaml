@@ -14,7 +14,7 @@ workload:
     - {name: reader}
 steps:
   - {at: 30s, do: slow-disk, node: 1, delay: 400ms, for: 12s}
-  - {at: 43s, do: await, until: explained, cause: "broker 1: writes to *broker-1"}
+  - {at: 43s, do: await, until: explained, cause: "broker 1: *broker-1 took"}
 length: 44s
 expect:
   changes: {least: 4}

@@ -280,8 +280,9 @@ public final class Keys {
                         .says("What an acknowledged record has reached on each replica that counts: the disk (fsync)"
                                 + " or only the page cache (replicated)."),
                 number("log.journal.bytes", 1L << 30, 0, MAX_LONG)
-                        .says("Most bytes of the journal of each data directory, through which its logs share their"
-                                + " syncs; it takes at most 5 % of the disk, and with 0 each log syncs its own segment."),
+                        .says(
+                                "Most bytes of the journal of each data directory, through which its logs share their"
+                                        + " syncs; it takes at most 5 % of the disk, and with 0 each log syncs its own segment."),
                 number("log.unsynced.max.ms", 5_000, 0, MAX_INT)
                         .says(
                                 "With log.durability=replicated, the milliseconds within which a write is synced in the background, if the disk keeps up; 0"

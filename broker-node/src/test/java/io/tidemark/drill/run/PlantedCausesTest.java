@@ -64,7 +64,8 @@ class PlantedCausesTest {
     static void start(@TempDir Path folder) throws Exception {
         TestSoftware.require(TestSoftware.SLOW_DISKS);
         data = folder;
-        cluster = ProcessCluster.unformatted(data);
+        // Only a topic that waits for no sync can tell a slow write from a slow sync.
+        cluster = ProcessCluster.unformatted(data, "set broker log.durability=replicated");
         slowDisk = Path.of(cluster.succeeds("directory 3").output().strip());
         disks = new SlowDisks(Path.of("..", "scripts", "drill").toAbsolutePath(), data);
         disks.mount(3, slowDisk);
