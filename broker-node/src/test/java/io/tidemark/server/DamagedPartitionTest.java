@@ -203,7 +203,8 @@ class DamagedPartitionTest {
         }
     }
 
-    private static String tool(BrokerCluster cluster, int status, String command) {
+    /** Runs {@code tidemark log} against brokers 1 and 2, checks its exit status and returns its output. */
+    static String tool(BrokerCluster cluster, int status, String command) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         List<QuorumVoter> brokers = Stream.of(cluster.bootstrap().split(",", -1))

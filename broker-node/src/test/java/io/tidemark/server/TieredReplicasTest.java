@@ -6,17 +6,12 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.Segment;
-import io.tidemark.tool.log.LogTool;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -271,15 +266,10 @@ class TieredReplicasTest {
     @Test
     void logSkipRefusesColdRecords() {
         cold("kept", Map.of(), 1);
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
-        String command = "skip kept 0 5 9 --reason test --timeout 30 --bootstrap " + brokers.bootstrap()
-                + " --brokers 1@127.0.0.1:" + brokers.healthPort(1);
 
-        int status = LogTool.run(Optional.empty(), out, out, command.split(" "));
+        String output = DamagedPartitionTest.tool(brokers, 1, "skip kept 0 5 9 --reason test");
 
-        assertThat(output.toString(StandardCharsets.UTF_8)).contains("offset 5 is in the cold tier");
-        assertThat(status).isOne();
+        assertThat(output).contains("offset 5 is in the cold tier");
     }
 
     private static void damageFirstBatch(TopicPartition partition) throws IOException {
