@@ -673,7 +673,10 @@ final class ReplicaChecks {
         return registered == null || sim.machine(broker).hasLostSince(registered.incarnationId());
     }
 
-    /** R2.41, R5.24: the epoch in which a leader serves is in its checkpoint, or is postponed and has no batch. A log that defers its epochs has stored those below its recovery point and its last segment (J11). */
+    /**
+     * R2.41, R5.24: the epoch in which a leader serves is in its checkpoint, or is postponed and has no batch. A log
+     * that defers its epochs has stored those below its recovery point and its last segment (J11).
+     */
     private void epochStored(Process process, PartitionHost host, Replica replica) {
         List<EpochAndOffset> entries = replica.epochs().entries();
         if (entries.isEmpty() || replica.state().copy().copied()) {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What the {@link VolumeLibrary} has counted in one process. Only a cloud volume counts writes and bytes. */
+/** Holds the counts of the {@link VolumeLibrary} for one process. Only a cloud volume counts writes and bytes. */
 record VolumeCounts(long syncs, long writes, long bytes) {
     /** Returns empty if the process runs without the library. */
     static Optional<VolumeCounts> of(long pid) {
