@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -340,16 +341,28 @@ class PrometheusAlertsTest {
         expect("TidemarkReplicaOutOfService");
     }
 
+    /** The producer always has batches waiting. Otherwise the broker would be idle during each sync and each look. */
     private void aBrokerIsBusy() {
         String text = new Random(1)
                 .ints(100_000, 0, 500)
                 .mapToObj(number -> Integer.toString(number, 36))
                 .reduce(new StringBuilder(), StringBuilder::append, StringBuilder::append)
                 .toString();
-        Awaitility.await("TidemarkBrokerBusy").atMost(BrokerCluster.PATIENCE).until(() -> {
-            write(PACKED, "all", 10, text);
-            return prometheus.firing().contains("TidemarkBrokerBusy");
-        });
+        KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer());
+        Semaphore room = new Semaphore(50);
+        try {
+            Awaitility.await("TidemarkBrokerBusy")
+                    .atMost(BrokerCluster.PATIENCE)
+                    .until(() -> {
+                        while (room.tryAcquire()) {
+                            producer.send(new ProducerRecord<>(PACKED, text), (written, failure) -> room.release());
+                        }
+                        return prometheus.firing().contains("TidemarkBrokerBusy");
+                    });
+        } finally {
+            producer.close(Duration.ZERO);
+        }
     }
 
     private void anEntryOfTheMetadataLogIsVoid() throws Exception {

@@ -339,7 +339,7 @@ final class ProducedBatch implements ClientBatch {
             case "uncompressed" -> Compression.NONE;
             case "gzip" -> Compression.gzip().level(levels.gzip()).build();
             case "lz4" -> Compression.lz4().level(levels.lz4()).build();
-            case "zstd" -> Compression.zstd().level(levels.zstd()).build();
+            case "zstd" -> BoundedZstd.of(levels.zstd());
             default -> Compression.of(settings.compression()).build();
         };
     }
