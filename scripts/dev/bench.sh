@@ -343,7 +343,7 @@ destroy() {
   for file in "$work/$1"/run/*.pid; do
     [[ -r $file ]] || continue
     pid=$(<"$file")
-    if tr '\0' '\n' 2>/dev/null <"/proc/$pid/cmdline" | grep -Fq -- "$work/$1/"; then
+    if grep -Fqs -- "$work/$1/" "/proc/$pid/cmdline"; then
       kill -KILL "$pid" 2>/dev/null || true
       wait_for 10 is_dead "$pid" || echo "cannot kill process $pid" >&2
     fi
