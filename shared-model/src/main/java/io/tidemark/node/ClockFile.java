@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link Memory} of a {@link ClusterClock}, so that a node notices a clock that is wrong at its start. The file
- * is one sector that is overwritten in place. So it needs no room on a full disk, and no sync: an older content only
- * makes the node seem to have been down for longer. Used by one thread at a time.
+ * is one sector that is overwritten in place. So it needs no room on a full disk, and only its first write a sync: an older
+ * content only makes the node seem to have been down for longer. Used by one thread at a time.
  *
  * <pre>
  * CRC-32C of the rest (4 bytes), number of gaps (4), time (8), company (8), each gap's start and end (16), zeros
@@ -111,7 +111,11 @@ public final class ClockFile {
             while (bytes.hasRemaining()) {
                 file.write(bytes);
             }
-            created = true;
+            if (!created) {
+                // A loss of power would leave a new file empty.
+                file.force(true);
+                created = true;
+            }
         } catch (IOException e) {
             LOG.debug("cannot write {}", path, e);
         }
