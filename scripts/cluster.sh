@@ -1099,7 +1099,7 @@ nodes() {
 
 # Copies the folder $2 of node $1 into the folder $3.
 copy_log() {
-  local pack
+  local pack lack
   [[ ! -e $3/$2 ]] || die "$3/$2 exists already: remove it, or name another folder"
   ask_nodes "$1" || exit 1
   if [[ $dry_run == no ]] && has_several_disks "$1"; then
@@ -1111,6 +1111,9 @@ copy_log() {
     if is_here "$1"; then echo "$pack"; else over_ssh "${host[$1]}" "$pack"; fi
     return
   fi
+  # An orderly stop deletes the journal.
+  lack="broker $1 has crashed, and the newest records of $2 may be only in its journal: start it first, or copy all of ${path[$1]}"
+  [[ ${state[$1]} != stopped ]] || pack="test ! -e $(quoted "${path[$1]}/journal/state") || $(quoted echo "$lack") >&2; $pack"
   mkdir -p "$3"
   if is_here "$1"; then sh -c "$pack"; else over_ssh "${host[$1]}" "$pack"; fi | tar -xf - -C "$3" \
     || die "cannot copy $2 from node $1"

@@ -115,8 +115,11 @@ class DiskInventoryTest {
         String copy = "copy-log 1 orders 0 " + root + "/copy";
         assertThat(cluster(1, copy)).contains("no readable disk");
         Files.writeString(Files.createDirectory(root.resolve("b/orders-0")).resolve("segment"), "records");
-        cluster(0, copy);
+        assertThat(cluster(0, copy)).doesNotContain("journal");
         assertThat(root.resolve("copy/orders-0/segment")).hasContent("records");
+        Files.createFile(Files.createDirectory(root.resolve("b/journal")).resolve("state"));
+        assertThat(cluster(0, copy + "-after-crash")).contains("only in its journal", root + "/b");
+        assertThat(root.resolve("copy-after-crash/orders-0/segment")).hasContent("records");
     }
 
     @Test
