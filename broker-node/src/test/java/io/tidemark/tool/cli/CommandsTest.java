@@ -411,6 +411,7 @@ class CommandsTest {
         cluster.createTopic("guarded");
         assertThat(run(1, "topic config guarded deletion.protect=true").err).contains("no setting");
         run(0, "topic config guarded undo.retention.ms=60000 --unset unclean.recovery.strategy");
+        run(0, "topic config guarded internal.segment.bytes=2000000");
         run(0, "topic config guarded deletion.protection=true");
         assertThat(run(1, "topic delete -y guarded").err).contains("deletion.protection");
     }

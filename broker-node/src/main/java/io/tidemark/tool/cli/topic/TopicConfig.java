@@ -1,8 +1,6 @@
 package io.tidemark.tool.cli.topic;
 
-import io.tidemark.model.metadata.Deletion;
-import io.tidemark.model.metadata.Protection;
-import io.tidemark.model.metadata.RackSettings;
+import io.tidemark.config.TopicKeys;
 import io.tidemark.node.Amounts;
 import io.tidemark.tool.cli.common.ClientCommand;
 import io.tidemark.tool.cli.common.Cluster;
@@ -13,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -30,15 +27,6 @@ import picocli.CommandLine.Parameters;
         description = "Shows the settings of a topic, or changes them.",
         footer = "%nExample: tidemark topic config orders retention.ms=86400000 --unset segment.ms")
 final class TopicConfig extends ClientCommand {
-    /** Tidemark's own keys, which a broker describes only once they are set. */
-    private static final Set<String> UNLISTED = Set.of(
-            Protection.KEY,
-            Deletion.RETENTION,
-            "unclean.recovery.strategy",
-            RackSettings.MIN,
-            RackSettings.WAIVE,
-            RackSettings.PREFERRED);
-
     @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic's name")
     private String name;
 
@@ -81,7 +69,8 @@ final class TopicConfig extends ClientCommand {
         List<AlterConfigOp> edits = new ArrayList<>();
         changes.forEach((key, value) -> {
             ConfigEntry old = before.get(key);
-            if (old == null && !UNLISTED.contains(key)) {
+            // A broker describes some keys only once they are set.
+            if (old == null && TopicKeys.documentation(key) == null) {
                 throw new Failure("topics have no setting " + key + "; 'tidemark topic config " + name + "' shows all");
             }
             edits.add(new AlterConfigOp(new ConfigEntry(key, value), value == null ? OpType.DELETE : OpType.SET));
