@@ -84,15 +84,16 @@ class BrokerMainTest {
 
     /**
      * The disk is completely full, and all of its data belongs to a topic that was deleted in the meantime. The
-     * controller purges that topic if over 90 % of the disk is used, so the 32 MB that a start frees must be less than
-     * a tenth of the disk. The purge can also come before the start, and the broker then finds a log of no known topic.
+     * controller purges that topic if over 90 % of the disk is used, so a start must free less than a tenth of it:
+     * 32 MB, and the journal's 5 %. The purge can also come before the start, and the broker then finds a log of no known
+     * topic.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void brokerStartsOnAFullDiskAndDeletesOldTopics(boolean purgedBeforeTheStart) throws Exception {
         TestSoftware.require(TestSoftware.SMALL_DISKS);
         Path disk = Files.createDirectories(folder.resolve("disk"));
-        assertThat(run("mount", "-t", "tmpfs", "-o", "size=400m", "tidemark-test", disk.toString()))
+        assertThat(run("mount", "-t", "tmpfs", "-o", "size=1000m", "tidemark-test", disk.toString()))
                 .isZero();
         mounted = disk;
         Path data = disk.resolve("data");
@@ -161,7 +162,7 @@ class BrokerMainTest {
         }
     }
 
-    /** G2.7: the reserve is 2 % of the disk, 8 MB. */
+    /** G2.7: the reserve is 2 % of the disk, 20 MB. */
     private static void refusesRecordsUntilThereIsRoom(String bootstrap, Path disk) throws IOException {
         Map<String, Object> once = Map.of("bootstrap.servers", bootstrap, "enable.idempotence", false, "retries", 0);
         try (KafkaProducer<byte[], byte[]> producer =
