@@ -1,5 +1,5 @@
 # Broker 1 has two small disks; root is needed to mount them. A broker relieves only a disk above 70 %, so the ballast
-# fills both by half.
+# and the journal fill both by half. With more, the disks would be within 15 points before any move.
 name: disks-uneven
 promise: >
   A broker evens out its disks by itself to within 15 points. A move pauses a partition for under 100 ms, and no leader
@@ -16,7 +16,7 @@ workload:
   consumers:
     - {name: reader}
 steps:
-  - {after: 1s, do: ballast, mb: 120}
+  - {after: 1s, do: ballast, mb: 106}
   - {after: 0s, do: crowd-disk, node: 1, disk: 1, percent: 90}
   - {after: 0s, do: await, until: disks-even}
 length: 5s
