@@ -234,7 +234,8 @@ class UnsetRetentionTest {
         TopicId id = brokers.image().topic("undone").id();
         cluster.admin().deleteTopics(List.of("undone")).all().get();
         brokers.awaitSameMetadata();
-        eventually(() -> assertThat(brokers.directory(first).resolve(jobs.toString())).doesNotExist());
+        eventually(() ->
+                assertThat(brokers.directory(first).resolve(jobs.toString())).doesNotExist());
         Deletion.Ref deletion = brokers.image().undo().deletion(id).ref();
         brokers.quorum().order(new QuorumCommand.RestoreTopic(deletion, "undone", false, 0, "test"));
         eventually(() -> assertThat(segments(first, jobs)).isNotEmpty());
