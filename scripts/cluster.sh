@@ -1112,14 +1112,12 @@ copy_log() {
     return
   fi
   mkdir -p "$3"
-  if is_here "$1"; then sh -c "$pack"; else over_ssh "${host[$1]}" "$pack"; fi | tar -xf - -C "$3" \
-    || die "cannot copy $2 from node $1"
+  on_machine_of "$1" "$pack" | tar -xf - -C "$3" || die "cannot copy $2 from node $1"
   echo "copied $2 of node $1 to $3/$2"
   [[ ${state[$1]} == stopped ]] || return 0
   # An orderly stop deletes the journal.
   lack="broker $1 has crashed, so the newest records may be only in its journal: start it first, or copy all of ${path[$1]}"
-  lack="test ! -e $(quoted "${path[$1]}/journal/state") || $(quoted echo "$lack")"
-  if is_here "$1"; then sh -c "$lack"; else over_ssh "${host[$1]}" "$lack"; fi
+  on_machine_of "$1" "test ! -e $(quoted "${path[$1]}/journal/state") || $(quoted echo "$lack")"
 }
 
 # Names the cluster of this command, unless the script that called this one has done so (TIDEMARK_NAMED).

@@ -49,7 +49,7 @@ disk_with() {
   all=$(directories "$1") || exit 1
   mapfile -t list <<<"$all"
   search="for disk in $(quoted "${list[@]}"); do test ! -d \"\$disk\"/$(quoted "$2") || echo \"\$disk\"; done"
-  found=$(if is_here "$1"; then sh -c "$search"; else over_ssh "${host[$1]}" "$search"; fi) || exit 1
+  found=$(on_machine_of "$1" "$search") || exit 1
   [[ -n $found ]] || die "no readable disk of broker $1 has $2; see: $(hint disk list "$1")"
   [[ $found != *$'\n'* ]] || die "several disks of broker $1 have $2: ${found//$'\n'/, }; copy it by hand from the" \
     "one that is online: $(hint disk list "$1")"

@@ -161,6 +161,11 @@ over_ssh() {
   ssh "${SSH_OPTIONS[@]}" "$1" "$(quoted sh -c "$2")" <"${3:-/dev/null}"
 }
 
+# Runs the shell line $2 on the machine of node $1.
+on_machine_of() {
+  if is_here "$1"; then sh -c "$2"; else over_ssh "${host[$1]}" "$2"; fi
+}
+
 # Runs cluster.sh on the host $1 with the command "${@:2}".
 cluster_there() {
   local name=$1 variable program environment=(env "TIDEMARK_COMMAND=$TIDEMARK_COMMAND") flags status heap input=$inventory
