@@ -68,6 +68,9 @@ public abstract class DriveLifecycle<O extends Opening> implements Drive {
     /** Completes when the opening that failed last is closed; null before the first failure. */
     private volatile CompletableFuture<Void> closed;
 
+    /** Why the opening that failed last did so; null before the first failure. */
+    private volatile Throwable failure;
+
     private volatile String problem = "it is not open yet";
     private volatile Runnable onFailure = () -> {};
 
@@ -140,7 +143,7 @@ public abstract class DriveLifecycle<O extends Opening> implements Drive {
         advance(use, Event.RECOVERED, () -> directory = use.directory());
     }
 
-    /** Runs a step on this drive's threads. Its failure is that of the drive. */
+    /** Runs a step on this drive's threads. Its failure is that of the drive, and the drive's failure ends it. */
     CompletableFuture<Void> step(Use<O> step) {
         return step(threads.steps, step);
     }
@@ -149,7 +152,7 @@ public abstract class DriveLifecycle<O extends Opening> implements Drive {
         O use = open;
         CompletableFuture<Void> done = new CompletableFuture<>();
         steps.add(done);
-        done.whenComplete((nothing, failure) -> steps.remove(done));
+        done.whenComplete((nothing, cause) -> steps.remove(done));
         thread.execute(() -> {
             try {
                 step.of(use);
@@ -160,7 +163,7 @@ public abstract class DriveLifecycle<O extends Opening> implements Drive {
             }
         });
         if (!usable()) {
-            done.completeExceptionally(new IOException(problem));
+            done.completeExceptionally(failure);
         }
         return done;
     }
@@ -190,6 +193,7 @@ public abstract class DriveLifecycle<O extends Opening> implements Drive {
     private void shut(O use, Throwable cause) {
         use.refuseCalls();
         threads.mayHang.accept(true);
+        failure = cause;
         problem = cause.getClass() == IOException.class || cause instanceof DirectoryException
                 ? cause.getMessage()
                 : cause.toString();
@@ -205,7 +209,7 @@ public abstract class DriveLifecycle<O extends Opening> implements Drive {
         O use = open;
         if (use.isIdle() && advance(use, Event.CALLS_ENDED, () -> {})) {
             CompletableFuture<Void> done = closed;
-            CompletableFuture.runAsync(use::close, threads.closes).whenComplete((nothing, failure) -> {
+            CompletableFuture.runAsync(use::close, threads.closes).whenComplete((nothing, cause) -> {
                 advance(use, Event.FILES_CLOSED, () -> {});
                 done.complete(null);
             });

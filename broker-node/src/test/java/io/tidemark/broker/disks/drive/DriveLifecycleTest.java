@@ -2,6 +2,7 @@ package io.tidemark.broker.disks.drive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.node.DirectoryException;
 import io.tidemark.broker.storage.directory.BrokenMoves;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
@@ -107,6 +108,18 @@ class DriveLifecycleTest {
         assertThat(drive.usable()).isFalse();
         assertThat(drive.problem()).isEqualTo("first");
         assertThat(effects).containsExactly("refuse", "offline");
+    }
+
+    /** The start tells a refusal from a broken disk by the cause, whichever thread sees the failure first. */
+    @Test
+    void everyStepEndsWithTheCauseOfTheFailure() {
+        DirectoryException refusal = new DirectoryException("this node was secured");
+        CompletableFuture<Void> before = drive.step(drive::serve);
+
+        drive.fail(drive.open(), refusal);
+        CompletableFuture<Void> after = drive.step(drive::serve);
+
+        assertThat(List.of(before, after)).map(CompletableFuture::exceptionNow).containsOnly(refusal);
     }
 
     @Test
