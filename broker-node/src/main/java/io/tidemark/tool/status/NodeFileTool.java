@@ -190,7 +190,9 @@ public final class NodeFileTool {
         System.err.println("cluster " + cluster.clusterId() + " (node file " + file + ")");
         List<Integer> unasked = new ArrayList<>(cluster.brokerIds());
         unasked.removeAll(cluster.healthOfBrokers().keySet());
-        if (!unasked.isEmpty()) {
+        if (cluster.brokerIds().isEmpty()) {
+            System.err.println("not asked: other brokers, because no controller has named one");
+        } else if (!unasked.isEmpty()) {
             System.err.println("not asked: the brokers " + unasked + ", which have no health port for other machines");
         }
         return cluster;

@@ -68,6 +68,14 @@ public final class Surveyor {
     public Surveyor(Target target) throws InterruptedException {
         this.target = target;
         this.survey = Survey.empty(System.currentTimeMillis(), target.controllerIds(), target.image());
+        survey.image().brokers().keySet().stream()
+                .filter(id -> !target.states().containsKey(id))
+                .forEach(id -> findings.add(UNKNOWN.of(
+                        "profile",
+                        "node " + id,
+                        "The metadata has this broker, but the command did not know it when it began.",
+                        "The node was not examined.",
+                        "Repeat the check. If you use an inventory, add the node to it.")));
     }
 
     /** Returns the step that runs now, for a line of progress. May be called on any thread. */

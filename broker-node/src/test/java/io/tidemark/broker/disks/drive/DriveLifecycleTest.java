@@ -2,10 +2,10 @@ package io.tidemark.broker.disks.drive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.node.DirectoryException;
 import io.tidemark.broker.storage.directory.BrokenMoves;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
+import io.tidemark.node.DirectoryException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
