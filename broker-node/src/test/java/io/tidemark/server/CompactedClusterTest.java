@@ -85,7 +85,8 @@ class CompactedClusterTest {
         eventually(() -> assertThat(page(1, "/warnings")).contains("table-0: " + holder, "start that broker"));
         assertThat(page(1, "/why?topic=table&partition=0")).contains("the first at offset 5 for a replica", holder);
         assertThat(page(1, "/why?topic=table&partition=0&format=json")).contains("\"settledBoundHeldBy\":3");
-        assertThat(stored(1, TABLE)).containsExactly("stays=1", "new=1", "deleted=null", "changes=3");
+        // The round that has met the tombstone may have ended before the last record.
+        eventually(() -> assertThat(stored(1, TABLE)).containsExactly("stays=1", "new=1", "deleted=null", "changes=3"));
 
         cluster.start(3);
 
