@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.log.HeldBytes;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.Segment;
+import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -46,6 +47,13 @@ public final class Machine {
     private final DiskTrouble trouble;
     private int boots = 1;
     private final Map<String, Long> startedAt = new HashMap<>();
+
+    /** The segments whose held writes the disk has refused. */
+    private final List<Unstored> unstored = new ArrayList<>();
+
+    /** @param content the file with the refused writes behind it */
+    private record Unstored(SegmentLog log, Path fileName, ByteBuffer content) {}
+
     private int starts;
     private Process process;
     private long pausedUntil;
@@ -369,9 +377,7 @@ public final class Machine {
     public ByteBuffer file(Path relative) {
         if (process != null && relative.toString().endsWith(Segment.SUFFIX)) {
             for (PartitionHost host : process.hosts()) {
-                if (holdsWrites(host, relative)
-                        && ROOT.resolve(folder(host))
-                                .equals(ROOT.resolve(relative).getParent())) {
+                if (holdsWritesOf(host, relative)) {
                     return withHeld(host, relative);
                 }
             }
@@ -381,7 +387,28 @@ public final class Machine {
 
     /** Like {@link #file}, for a segment of that host, which may have left its loop, or of its successor. */
     ByteBuffer segment(PartitionHost host, Path relative) {
+        for (Unstored segment : unstored) {
+            if (segment.log == host.log() && segment.fileName.equals(relative.getFileName())) {
+                return segment.content.duplicate();
+            }
+        }
         return holdsWrites(host, relative) ? withHeld(host, relative) : file(relative);
+    }
+
+    /** Remembers the held writes that this file is about to refuse. The journal can still make them durable (J13). */
+    void refusesWrite(Path file) {
+        if (process != null) {
+            for (PartitionHost host : process.hosts()) {
+                if (holdsWritesOf(host, file)) {
+                    unstored.add(new Unstored(host.log(), file.getFileName(), withHeld(host, file)));
+                }
+            }
+        }
+    }
+
+    private boolean holdsWritesOf(PartitionHost host, Path relative) {
+        return holdsWrites(host, relative)
+                && ROOT.resolve(folder(host)).equals(ROOT.resolve(relative).getParent());
     }
 
     private ByteBuffer withHeld(PartitionHost host, Path segment) {

@@ -118,10 +118,17 @@ final class Volume implements SimDisk.Faults {
             beforeArrival = null;
             once.run();
         }
-        machine.trouble().before(operation, path, bytes);
-        beforeDirectory(path);
-        if (fill != null && operation == SimDisk.Operation.WRITE) {
-            fill.beforeWrite(path, bytes);
+        try {
+            machine.trouble().before(operation, path, bytes);
+            beforeDirectory(path);
+            if (fill != null && operation == SimDisk.Operation.WRITE) {
+                fill.beforeWrite(path, bytes);
+            }
+        } catch (IOException e) {
+            if (operation == SimDisk.Operation.WRITE) {
+                machine.refusesWrite(path);
+            }
+            throw e;
         }
     }
 
