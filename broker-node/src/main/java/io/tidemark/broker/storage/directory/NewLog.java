@@ -46,7 +46,6 @@ public final class NewLog {
         directory.makeWayFor(name, id);
         directory.disk.addDirectory(folder);
         if (journaled) {
-            // First, because the stamp tells the next start that the other file may not be synced.
             opened.log().journal().create();
             PartitionMetadata.writeUnsynced(directory.disk, folder, id.topicId());
         } else {

@@ -236,7 +236,8 @@ public final class LogRecovery {
                 journal);
         if (known.clean()) {
             journal.ready(synced);
-        } else if (absent && journal.stamp() != StampNote.NONE) {
+        } else if (absent) {
+            // This includes a folder without a stamp, because it may have lost that note.
             journal.markAsNew();
         }
         if (logStart > end) {

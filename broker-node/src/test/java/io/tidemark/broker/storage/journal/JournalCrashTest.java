@@ -8,6 +8,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.fuzz.TestSeed;
 import io.tidemark.node.DirectoryIdentity;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +153,35 @@ class JournalCrashTest {
 
         assertThat(rig.disk.read(JournalRig.META)).isEqualTo(JournalRig.PLAIN_FORMAT);
         assertThat(Journal.exists(rig.disk, JournalRig.ROOT)).isFalse();
+    }
+
+    /** The disk decides by chance whether it keeps an unsynced {@code partition.metadata}. */
+    @Test
+    void newLogThatAKillHasLeftWithoutItsStampKeepsItsTopic() throws IOException {
+        for (int seed = 0; seed < 20; seed++) {
+            boolean cut = true;
+            for (int operation = 0; cut; operation++) {
+                JournalRig rig = new JournalRig(SEED + seed);
+                cut = rig.cutShort(() -> rig.create(0, 1), operation, Crash.KILL);
+                loseStamp(rig, JournalRig.ROOT.resolve("t-0"));
+                rig.startWhole();
+                for (TrackedLog log : rig.logs.values()) {
+                    rig.append(log, 1);
+                }
+                rig.settle();
+
+                rig.crash(Crash.POWER);
+                rig.startWhole();
+            }
+        }
+    }
+
+    private static void loseStamp(JournalRig rig, Path folder) throws IOException {
+        for (String file : rig.disk.exists(folder) ? rig.disk.list(folder) : List.<String>of()) {
+            if (file.contains(".stamp.")) {
+                rig.disk.lose(folder.resolve(file));
+            }
+        }
     }
 
     /** The disk decides by chance whether it keeps the name of the first segment. */
