@@ -586,6 +586,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public synchronized void checkpointHighWatermarks(Map<PartitionId, Long> current) throws IOException {
         removed.finish();
+        syncUnnamedFolders();
         checkpoints.storeHighWatermarks(open, current);
     }
 
@@ -595,8 +596,16 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Stores the recovery points and first dirty offsets of all open logs. Called once a minute, and at the stop. */
     public synchronized void checkpointRecoveryPoints() throws IOException {
+        syncUnnamedFolders();
         checkpoints.storeRecoveryPoints(open, index);
         newLogs.shorten();
+    }
+
+    /** A loss of power must not keep the name of a new log in a checkpoint without its folder (J2). */
+    private void syncUnnamedFolders() throws IOException {
+        if (!open.keySet().stream().allMatch(checkpoints::has)) {
+            disk.syncDirectory(root);
+        }
     }
 
     /**

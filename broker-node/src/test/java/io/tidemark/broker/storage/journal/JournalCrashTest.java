@@ -155,6 +155,22 @@ class JournalCrashTest {
         assertThat(Journal.exists(rig.disk, JournalRig.ROOT)).isFalse();
     }
 
+    /** The disk decides by chance whether it keeps the checkpoint, and whether it keeps the folder. */
+    @Test
+    void checkpointNamesNoLogWhoseFolderCanBeLost() throws IOException {
+        for (int seed = 0; seed < 40; seed++) {
+            boolean cut = true;
+            for (int operation = 0; cut; operation++) {
+                JournalRig rig = new JournalRig(SEED + seed);
+                rig.create(0, 1);
+                JournalRig.Work write =
+                        seed % 2 == 0 ? () -> checkpoint(rig) : rig.directory.files()::checkpointRecoveryPoints;
+                cut = rig.cutShort(write, operation, Crash.POWER);
+                rig.startWhole();
+            }
+        }
+    }
+
     /** The disk decides by chance whether it keeps an unsynced {@code partition.metadata}. */
     @Test
     void newLogThatAKillHasLeftWithoutItsStampKeepsItsTopic() throws IOException {
