@@ -13,9 +13,9 @@ import io.tidemark.node.MonoClock;
 import io.tidemark.node.Threads;
 import io.tidemark.node.check.NetworkTrials;
 import io.tidemark.node.check.Reach;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Measures the distance from this broker to each other rack once a minute, by connecting to a broker there (RK8). It does so
@@ -27,8 +27,8 @@ final class RackWiring implements Part {
 
     private final BrokerContext broker;
     private final RoundTrips roundTrips;
-    /** When the last measurement of each rack began. Used by the job only. */
-    private final Map<String, MonoTime> measured = new HashMap<>();
+    /** When the last measurement of each rack began, unless it has failed. */
+    private final Map<String, MonoTime> measured = new ConcurrentHashMap<>();
     /** The image of the last look, and whether it uses the settings about racks. Used by the job only. */
     private ClusterImage judged;
 
@@ -87,6 +87,9 @@ final class RackWiring implements Part {
         Reach reach = NetworkTrials.reach(new HostPort(at.host(), at.port()));
         if (reach.problem().isEmpty()) {
             roundTrips.add(rack, Math.round(reach.roundTripMs()));
+        } else {
+            // That broker may just have died, so the next look tries again.
+            measured.remove(rack);
         }
     }
 }
