@@ -5,6 +5,7 @@
 #                         [--tidemark-only NAME,...] [--memory N] [--gb N] [--seconds N] [--warm-up N]
 #                         [--measure N] [--at-most N] [--disk DISK] [--loops N] [--java DIR] [--json FILE] [--data DIR] [--keep]
 #        scripts/dev/bench.sh --against COMMIT|--against-loops N|--against-java DIR|--against-set KEY=VALUE [--help]
+#        scripts/dev/bench.sh --only interfaces [--help]
 #        scripts/dev/bench.sh --self-check
 #
 # Both clusters are three controllers (512 MB heap) and three brokers (1 GB) as processes on this machine, one cluster
@@ -14,6 +15,9 @@
 #
 # With an option that begins with --against, it compares two clusters of Tidemark instead, closely enough to show a gain
 # of 5 %. That mode has works and options of its own, which "--against itself --help" lists.
+#
+# With "--only interfaces", it times every command, page and admin request on a cluster that grows to 10,000 topics, groups
+# and ACLs. That mode has options of its own too.
 #
 # Works; those from fresh to everyday-wide share a cluster, in this order:
 #   start       format and cold start of six processes until the first acked write
@@ -109,16 +113,19 @@ compile_benchmark() {
   local sources=$ROOT/broker-node/src/test/java classes=$ROOT/target/bench-classes
   require_java
   require_class_path
-  "$(dirname "$(readlink -f "$JAVA")")/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CLASS_PATH" -sourcepath "$sources" \
-    -d "$classes" "$sources"/io/tidemark/drill/bench/{AgainstMain,BenchMain,DiskMain,ReportMain,Ballast}.java
+  "$(dirname "$(readlink -f "$JAVA")")/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CLASS_PATH" \
+    -sourcepath "$sources:$ROOT/metadata-quorum/src/test/java" \
+    -d "$classes" "$sources"/io/tidemark/drill/bench/{AgainstMain,InterfacesMain,BenchMain,DiskMain,ReportMain,Ballast}.java
   BENCH_PATH=$CLASS_PATH:$classes
 }
 
-if [[ " $*" == *" --against"* ]]; then
+if [[ " $*" == *" --against"* || " $* " == *" --only interfaces "* ]]; then
+  main=AgainstMain
+  [[ " $*" == *" --against"* ]] || { main=InterfacesMain && "$ROOT/scripts/kafka.sh" --fetch; }
   compile_benchmark
-  exec "${JAVA_HOME:-$(newest_jdk)}/bin/java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 --enable-native-access=ALL-UNNAMED \
+  exec "${JAVA_HOME:-$(newest_jdk)}/bin/java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 "${LIBRARY_OPTIONS[@]}" \
     "-Dtidemark.scripts=$ROOT/scripts" -Dslf4j.internal.verbosity=WARN \
-    -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$BENCH_PATH" io.tidemark.drill.bench.AgainstMain "$@"
+    -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$BENCH_PATH" "io.tidemark.drill.bench.$main" "$@"
 fi
 
 WORKS=(start fresh throughput throughput-100 latency consume memory everyday everyday-zstd everyday-lz4 steady kill pause term controller partitions idle

@@ -41,6 +41,13 @@ public final class AgainstMain implements Callable<Integer> {
     private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int SECONDS_OF_A_BLOCK = 4;
 
+    /** Keeps a comparison at full speed from filling the disk. */
+    private static final List<String> RETENTION = List.of(
+            "log.segment.bytes=33554432",
+            "log.retention.bytes=1",
+            "log.retention.check.interval.ms=2000",
+            "log.segment.delete.delay.ms=0");
+
     @Spec
     private CommandSpec command;
 
@@ -252,8 +259,8 @@ public final class AgainstMain implements Callable<Integer> {
         Thread cleanUp = new Thread(() -> Stream.of(own, other).forEach(cluster -> cluster.destroy(keep)));
         Runtime.getRuntime().addShutdownHook(cleanUp);
         try {
-            own.start();
-            other.start();
+            own.start(RETENTION);
+            other.start(RETENTION);
             for (SlicedWork work : works == null ? List.of(SlicedWork.EVERYDAY, SlicedWork.STEADY) : works) {
                 System.out.println("-- " + work);
                 List<Block> blocks = measure(work, own, other);

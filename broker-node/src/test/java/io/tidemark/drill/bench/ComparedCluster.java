@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One of the two clusters that {@link AgainstMain} compares: three controllers and three brokers on this machine. */
+/** A cluster of {@link AgainstMain} or {@link InterfacesMain}: three controllers and three brokers on this machine. */
 final class ComparedCluster {
     /**
      * Describes the jars, the Java and the settings of a cluster.
@@ -24,13 +24,6 @@ final class ComparedCluster {
                     + (settings.isEmpty() ? "" : ", " + String.join(" ", settings));
         }
     }
-
-    /** Retention keeps a comparison at full speed from filling the disk. */
-    private static final List<String> SETTINGS = List.of(
-            "log.segment.bytes=33554432",
-            "log.retention.bytes=1",
-            "log.retention.check.interval.ms=2000",
-            "log.segment.delete.delay.ms=0");
 
     private static final int NODES_OF_A_ROLE = 3;
 
@@ -67,7 +60,12 @@ final class ComparedCluster {
                         folder.toString()));
     }
 
-    void start() throws IOException {
+    Servers servers() {
+        return servers;
+    }
+
+    /** @param settings those of all brokers, before those of the build */
+    void start(List<String> settings) throws IOException {
         List<String> lines = new ArrayList<>();
         for (int n = 1; n <= NODES_OF_A_ROLE; n++) {
             lines.add((100 + n) + " controller 127.0.0.1 " + (port + 9 + n) + " controller-" + (100 + n));
@@ -76,7 +74,7 @@ final class ComparedCluster {
         lines.add("set all default.replication.factor=3");
         lines.add("set all min.insync.replicas=2");
         lines.add("set broker num.network.threads=" + build.loops);
-        SETTINGS.forEach(setting -> lines.add("set broker " + setting));
+        settings.forEach(setting -> lines.add("set broker " + setting));
         build.settings.forEach(setting -> lines.add("set broker " + setting));
         Files.write(Files.createDirectories(folder).resolve("cluster.conf"), lines);
         servers.script("format");

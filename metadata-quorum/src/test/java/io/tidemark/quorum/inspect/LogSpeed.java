@@ -14,7 +14,7 @@ import java.util.Random;
  * The cluster has 100 topics with 10 partitions on 10 brokers; the entries are ISR changes, lost brokers, and empty
  * ones. Snapshots are written after 20 MB, as controllers do by default.
  */
-final class LogSpeed {
+public final class LogSpeed {
     private static final long SEGMENT_BYTES = 8 << 20;
     private static final long SNAPSHOT_BYTES = 20L << 20;
 
@@ -22,9 +22,12 @@ final class LogSpeed {
 
     public static void main(String[] arguments) throws IOException {
         ProcessStart.begin();
-        long entries = arguments.length > 1 ? Long.parseLong(arguments[1]) : 1_000_000;
-        Random random = new Random(1);
-        try (FixtureLog log = new FixtureLog(Path.of(arguments[0]))) {
+        write(Path.of(arguments[0]), arguments.length > 1 ? Long.parseLong(arguments[1]) : 1_000_000, 1);
+    }
+
+    public static void write(Path directory, long entries, long seed) throws IOException {
+        Random random = new Random(seed);
+        try (FixtureLog log = new FixtureLog(directory)) {
             log.bootstrap();
             for (int id = 1; id <= 10; id++) {
                 log.start(id);
