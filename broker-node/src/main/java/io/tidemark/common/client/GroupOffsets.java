@@ -58,20 +58,19 @@ public record GroupOffsets(Admin admin, Waiter waiter) {
 
     private record Sent(Change step, KafkaFuture<Void> answer) {}
 
-    /** Returns all committed offsets of a group. */
-    public Map<TopicPartition, Long> committed(String group) {
-        return committed(group, null);
-    }
-
     /**
      * Returns the committed offsets of a group, without the partitions in which it has none.
      *
      * @param partitions null for all
      */
     public Map<TopicPartition, Long> committed(String group, Collection<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetAndMetadata> found = waiter.await(admin.listConsumerGroupOffsets(
+        return offsetsOf(waiter.await(admin.listConsumerGroupOffsets(
                         Map.of(group, new ListConsumerGroupOffsetsSpec().topicPartitions(partitions)))
-                .partitionsToOffsetAndMetadata(group));
+                .partitionsToOffsetAndMetadata(group)));
+    }
+
+    /** Leaves out the partitions in which the admin client has found no offset. */
+    public static Map<TopicPartition, Long> offsetsOf(Map<TopicPartition, OffsetAndMetadata> found) {
         return Maps.transformValues(Maps.filterValues(found, Objects::nonNull), OffsetAndMetadata::offset);
     }
 

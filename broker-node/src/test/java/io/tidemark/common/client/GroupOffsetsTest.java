@@ -137,7 +137,7 @@ class GroupOffsetsTest {
     void readingLeavesOutPartitionsWithoutAnOffset() {
         offsets.set(change("g", 1), notes::add);
         stored.get("g").put(new TopicPartition("t", 1), null);
-        assertThat(offsets.committed("g")).containsExactly(Map.entry(new TopicPartition("t", 0), 100L));
+        assertThat(offsets.committed("g", null)).containsExactly(Map.entry(new TopicPartition("t", 0), 100L));
     }
 
     private static Change change(String group, int count) {

@@ -228,8 +228,11 @@ class CommandsTest {
         assertThat(read("lag -g billing --until end")).isEqualTo("b c");
         run(0, "group seek billing --to -10m --yes");
         assertThat(run(0, "group describe billing").out).containsPattern("lag +0 +2");
-        assertThat(run(0, "group list --names").out).isEqualTo("billing\n");
+        // Other tests leave their groups in the cluster.
+        String listed = run(0, "group list --names").out;
+        assertThat(listed.lines()).containsOnlyOnce("billing");
         run(0, "group delete billing --yes");
+        assertThat(run(0, "group list --names").out).isEqualTo(listed.replace("billing\n", ""));
         assertThat(run(1, "group lag billing").err).contains("does not exist");
     }
 

@@ -49,7 +49,7 @@ public final class OwnResource {
     /** Takes {@code INDEX [TOPIC [PARTITION]]}, as in {@link QuorumCommand.DismissLosses}. */
     public static final String DISMISS = "dismiss";
 
-    /** With the parameter {@code group}, describes as a list of {@link PartitionPace}. */
+    /** With a parameter {@code group}, {@code group1} and so on for each group, describes as a list of {@link PartitionPace}. */
     public static final String PACE = "~pace";
 
     /** Describes as a new {@link io.tidemark.model.Cut}. That holds commits back, so it needs ALTER on the cluster. */
@@ -137,7 +137,7 @@ public final class OwnResource {
      * @param transactionalId of the transaction that was open at {@code stableOffset}; null if none can be named
      */
     public record PartitionPace(
-            String topic, int partition, GroupPace pace, String transactionalId, long stableOffset) {}
+            String group, String topic, int partition, GroupPace pace, String transactionalId, long stableOffset) {}
 
     /**
      * Tells a client how new ACLs would affect it. {@link #BACKUP} describes as this with the parameter {@code standing}.

@@ -14,6 +14,7 @@ import io.tidemark.node.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -47,8 +48,17 @@ public final class LagSampler implements AutoCloseable {
     /**
      * @param group the group that is wanted with its partitions; null for the sums of all groups
      * @param anew true to wait for a round that begins after this question
+     * @param further more groups that are wanted like {@code group}
      */
-    public record Wanted(String group, boolean anew) {}
+    public record Wanted(String group, boolean anew, List<String> further) {
+        public Wanted {
+            further = further == null ? List.of() : further;
+        }
+
+        public Wanted(String group, boolean anew) {
+            this(group, anew, List.of());
+        }
+    }
 
     /** @param complete false while groups are being loaded, and before the first round */
     public record Sample(long atMs, boolean complete, List<GroupLag> groups) {}
@@ -156,17 +166,20 @@ public final class LagSampler implements AutoCloseable {
         } else if (MonoClock.SYSTEM.now().compareTo(quietUntil) >= 0) {
             measured = measure().completeOnTimeout(null, CONSOLE_PATIENCE_MS, TimeUnit.MILLISECONDS);
         }
-        return measured.thenApply(done -> sample(wanted.group()));
+        return measured.thenApply(done -> sample(wanted));
     }
 
-    private Sample sample(String group) {
+    private Sample sample(Wanted wanted) {
         Measured last = latest;
         return new Sample(
                 last.atMs(),
                 last.complete(),
-                group == null
+                wanted.group() == null
                         ? groups().stream().map(GroupLag::withoutPartitions).toList()
-                        : Stream.ofNullable(last.groups().get(group)).toList());
+                        : Stream.concat(Stream.of(wanted.group()), wanted.further().stream())
+                                .map(last.groups()::get)
+                                .filter(Objects::nonNull)
+                                .toList());
     }
 
     @Override

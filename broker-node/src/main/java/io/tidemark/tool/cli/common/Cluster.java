@@ -205,6 +205,9 @@ public final class Cluster implements AutoCloseable {
 
     /** Leaves out the topics that are gone or closed to this user. */
     public List<TopicDescription> topics(Collection<String> names) {
+        if (names.isEmpty()) {
+            return List.of();
+        }
         return new TreeMap<>(admin.describeTopics(names).topicNameValues())
                 .values().stream().flatMap(answer -> ifAllowed(answer).stream()).toList();
     }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,15 +59,35 @@ public record OwnCalls(Cluster cluster) {
         return found;
     }
 
-    /**
-     * Returns, by partition, whether a group is stuck or slow; nothing if the broker that answers is Kafka.
-     */
-    public Optional<List<PartitionPace>> paces(String group) throws IOException {
-        String resource = OwnResource.PACE + "?group=" + URLEncoder.encode(group, StandardCharsets.UTF_8);
-        // The longest group ids leave no room for the prefix in a string of the protocol.
-        return resource.length() > Short.MAX_VALUE
-                ? Optional.of(List.of())
-                : read(resource, PartitionPace[].class).map(List::of);
+    /** Returns, by partition, whether these groups are stuck or slow; none if the broker that answers is Kafka. */
+    public List<PartitionPace> paces(List<String> groups) throws IOException {
+        List<PartitionPace> rows = new ArrayList<>();
+        for (String resource : paceResources(groups)) {
+            Optional<PartitionPace[]> some = read(resource, PartitionPace[].class);
+            if (some.isEmpty()) {
+                break;
+            }
+            rows.addAll(List.of(some.get()));
+        }
+        return rows;
+    }
+
+    /** Each name has as many groups as fit into a string of the protocol. The longest group ids fit into none. */
+    static List<String> paceResources(List<String> groups) {
+        List<StringBuilder> names = new ArrayList<>();
+        for (int i = 0; i < groups.size(); i++) {
+            String value = URLEncoder.encode(groups.get(i), StandardCharsets.UTF_8);
+            String further = "&group" + i + "=" + value;
+            if (!names.isEmpty() && names.getLast().length() + further.length() <= Short.MAX_VALUE) {
+                names.getLast().append(further);
+            } else {
+                names.add(new StringBuilder(OwnResource.PACE + "?group=" + value));
+            }
+        }
+        return names.stream()
+                .filter(name -> name.length() <= Short.MAX_VALUE)
+                .map(StringBuilder::toString)
+                .toList();
     }
 
     public BalanceReport balance() throws IOException {

@@ -1,9 +1,10 @@
 package io.tidemark.tool.cli.common;
 
+import com.google.common.collect.Maps;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
@@ -11,10 +12,9 @@ import org.apache.kafka.clients.admin.MemberAssignment;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.clients.admin.ShareMemberDescription;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Describes a share group as a consumer group, whose committed offsets are its start offsets. {@link Group} falls back
@@ -23,27 +23,29 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 final class ShareGroups {
     private ShareGroups() {}
 
-    /** Throws GroupIdNotFoundException unless a share group has that name. */
-    static Group describe(Cluster cluster, String name) {
-        ShareGroupDescription group;
-        try {
-            group = cluster.await(
-                            cluster.admin.describeShareGroups(List.of(name)).all())
-                    .get(name);
-        } catch (UnsupportedVersionException e) {
-            throw new GroupIdNotFoundException(name);
-        }
+    /** Returns those of the groups that are share groups. */
+    static Map<String, Group> describe(Cluster cluster, Set<String> names) {
+        Map<String, ShareGroupDescription> groups = Group.askFor(
+                cluster, names, ids -> cluster.admin.describeShareGroups(ids).describedGroups());
+        return Maps.transformEntries(
+                Group.askFor(cluster, groups.keySet(), ids -> {
+                    var answers =
+                            cluster.admin.listShareGroupOffsets(Maps.toMap(ids, _ -> new ListShareGroupOffsetsSpec()));
+                    return Maps.toMap(ids, answers::partitionsToOffsetInfo);
+                }),
+                (name, offsets) -> of(name, groups.get(name), offsets));
+    }
+
+    private static Group of(
+            String name, ShareGroupDescription group, Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
         Map<TopicPartition, Long> starts = new TreeMap<>(Cluster.ORDER);
         Map<TopicPartition, Long> unfinished = new HashMap<>();
-        cluster.await(cluster.admin
-                        .listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec()))
-                        .partitionsToOffsetInfo(name))
-                .forEach((partition, stored) -> {
-                    if (stored != null) {
-                        starts.put(partition, stored.startOffset());
-                        stored.lag().ifPresent(lag -> unfinished.put(partition, lag));
-                    }
-                });
+        offsets.forEach((partition, stored) -> {
+            if (stored != null) {
+                starts.put(partition, stored.startOffset());
+                stored.lag().ifPresent(lag -> unfinished.put(partition, lag));
+            }
+        });
         return new Group(
                 new ConsumerGroupDescription(
                         name,

@@ -1,11 +1,15 @@
 package io.tidemark.tool.cli.common;
 
+import com.google.common.collect.Maps;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberAssignment;
 import org.apache.kafka.clients.admin.MemberDescription;
@@ -16,8 +20,6 @@ import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Describes a streams group as a consumer group, whose members own the partitions that their active tasks read.
@@ -26,21 +28,29 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 final class StreamsGroups {
     private StreamsGroups() {}
 
-    /** Throws GroupIdNotFoundException unless a streams group has that name. */
-    static ConsumerGroupDescription describe(Cluster cluster, String name) {
-        StreamsGroupDescription group;
-        try {
-            group = cluster.await(
-                            cluster.admin.describeStreamsGroups(List.of(name)).all())
-                    .get(name);
-        } catch (UnsupportedVersionException e) {
-            throw new GroupIdNotFoundException(name);
-        }
+    /** Returns those of the groups that are streams groups. */
+    static Map<String, ConsumerGroupDescription> describe(Cluster cluster, Set<String> names) {
+        Map<String, StreamsGroupDescription> groups = Group.askFor(
+                cluster, names, ids -> cluster.admin.describeStreamsGroups(ids).describedGroups());
+        Set<String> read = groups.values().stream()
+                .flatMap(group -> group.subtopologies().stream())
+                .flatMap(StreamsGroups::sourcesOf)
+                .collect(Collectors.toSet());
+        Map<String, TopicDescription> topics = Maps.uniqueIndex(cluster.topics(read), TopicDescription::name);
+        return Maps.transformEntries(groups, (name, group) -> of(name, group, topics));
+    }
+
+    private static Stream<String> sourcesOf(StreamsGroupSubtopologyDescription part) {
+        return Stream.concat(part.sourceTopics().stream(), part.repartitionSourceTopics().keySet().stream());
+    }
+
+    private static ConsumerGroupDescription of(
+            String name, StreamsGroupDescription group, Map<String, TopicDescription> topics) {
         Map<String, List<TopicDescription>> sources = new HashMap<>();
         for (StreamsGroupSubtopologyDescription part : group.subtopologies()) {
-            Set<String> topics = new HashSet<>(part.sourceTopics());
-            topics.addAll(part.repartitionSourceTopics().keySet());
-            sources.put(part.subtopologyId(), cluster.topics(topics));
+            sources.put(
+                    part.subtopologyId(),
+                    sourcesOf(part).map(topics::get).filter(Objects::nonNull).toList());
         }
         return new ConsumerGroupDescription(
                 name,

@@ -27,8 +27,7 @@ final class GroupDelete extends ClientCommand {
 
     @Override
     protected void run(Cluster cluster) throws IOException {
-        List<Group> groups =
-                names.stream().map(name -> Group.named(cluster, name)).toList();
+        List<Group> groups = Group.named(cluster, List.copyOf(names));
         groups.forEach(Group::requireNoMembers);
         confirmation.require(
                 terminal,

@@ -1,5 +1,6 @@
 package io.tidemark.tool.cli.group;
 
+import com.google.common.collect.Maps;
 import io.tidemark.model.Lag;
 import io.tidemark.model.metadata.OwnResource.PartitionPace;
 import io.tidemark.tool.cli.common.Causes;
@@ -12,12 +13,15 @@ import io.tidemark.tool.cli.common.OwnCalls;
 import io.tidemark.tool.cli.common.Text;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupState;
@@ -47,88 +51,117 @@ final class GroupLag extends ClientCommand {
             description = "only the lag in this topic")
     private String only;
 
-    private final LagReport report = new LagReport();
-    /** False once the cluster has failed to give verdicts, so that it is not asked again for each group. */
-    private boolean givesVerdicts = true;
+    /** One partition of one group. */
+    private record Reader(String group, TopicPartition partition) {}
+
+    // All groups share these facts, so that the number of requests does not grow with the groups.
+    private Map<String, TopicDescription> topics;
+    private Map<Reader, PartitionPace> verdicts;
+    private Logs logs;
+    private Map<FirstUnread.Place, Lag.Unread> unread;
+    private long nowMs;
 
     @Override
     protected void run(Cluster cluster) {
         if (only != null && !cluster.topicNames(true).contains(only)) {
             throw Failure.unknown("topic", only, cluster.topicNames(true));
         }
-        names.forEach(name -> add(cluster, Group.named(cluster, name)));
-        if (names.isEmpty()) {
-            Group.all(cluster).stream()
-                    .filter(group -> Set.of("", "consumer", "streams", "share").contains(group.protocol()))
-                    .forEach(listed -> Group.find(cluster, listed.groupId()).ifPresent(group -> add(cluster, group)));
+        Collection<Group> groups = names.isEmpty() ? readers(cluster) : Group.named(cluster, names);
+        topics = Maps.uniqueIndex(
+                cluster.topics(groups.stream().flatMap(this::topicsOf).collect(Collectors.toSet())),
+                TopicDescription::name);
+        verdicts = verdicts(cluster, groups);
+        logs = Logs.of(cluster, List.copyOf(topics.values()));
+        unread = new FirstUnread(cluster, terminal, logs)
+                .behind(groups.stream()
+                        .flatMap(group -> group.offsets().keySet().stream().map(partition -> next(group, partition)))
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.toSet()));
+        nowMs = System.currentTimeMillis();
+        LagReport report = new LagReport();
+        for (Group group : groups) {
+            Map<TopicPartition, MemberDescription> owners = group.owners();
+            topicsOf(group).filter(topics::containsKey).forEach(topic -> {
+                for (TopicPartitionInfo state : topics.get(topic).partitions()) {
+                    TopicPartition partition = new TopicPartition(topic, state.partition());
+                    report.add(row(cluster, group, partition, state, owners.get(partition)));
+                }
+            });
         }
-        print(report.json(), report.lines());
+        print(json ? report.json() : List.of(), json ? List.of() : report.lines());
     }
 
-    private void add(Cluster cluster, Group group) {
-        Map<TopicPartition, MemberDescription> owners = group.owners();
-        Set<String> topicNames = new TreeSet<>(group.topics());
-        owners.keySet().forEach(partition -> topicNames.add(partition.topic()));
-        topicNames.removeIf(topic -> only != null && !only.equals(topic));
-        List<TopicDescription> topics = cluster.topics(topicNames);
-        Map<TopicPartition, PartitionPace> verdicts = verdicts(cluster, group);
-        Logs logs = Logs.of(cluster, topics);
-        Map<TopicPartition, Long> next = new HashMap<>(group.offsets());
-        next.keySet().retainAll(logs.ends().keySet());
-        next.replaceAll((partition, offset) -> Math.max(offset, logs.starts().get(partition)));
-        Map<TopicPartition, Lag.Unread> unread = new FirstUnread(cluster, terminal, logs).behind(next);
-        long nowMs = System.currentTimeMillis();
-        for (TopicDescription topic : topics) {
-            for (TopicPartitionInfo state : topic.partitions()) {
-                TopicPartition partition = new TopicPartition(topic.name(), state.partition());
-                Long end = logs.ends().get(partition);
-                MemberDescription owner = owners.get(partition);
-                Lag lag = null;
-                if (next.containsKey(partition)) {
-                    // Where no record could be read, every offset counts.
-                    Lag.Unread first = unread.getOrDefault(partition, new Lag.Unread(next.get(partition), -1));
-                    lag = group.lag(partition, logs.bounds(partition), first, nowMs);
-                }
-                // The coordinator's sample may be older than the offsets that this command has read.
-                PartitionPace sampled = lag == null ? null : verdicts.get(partition);
-                boolean fits = sampled != null
-                        && sampled.pace() != null
-                        && sampled.pace().fits(group.offsets().get(partition), lag.records());
-                String transaction = sampled != null
-                                && sampled.stableOffset() == logs.stable().get(partition)
+    private static Collection<Group> readers(Cluster cluster) {
+        List<String> listed = Group.all(cluster).stream()
+                .filter(group -> Set.of("", "consumer", "streams", "share").contains(group.protocol()))
+                .map(GroupListing::groupId)
+                .toList();
+        return Group.find(cluster, listed).values();
+    }
+
+    private Stream<String> topicsOf(Group group) {
+        return Stream.concat(
+                        group.topics().stream(),
+                        group.owners().keySet().stream().map(TopicPartition::topic))
+                .filter(topic -> only == null || only.equals(topic))
+                .distinct()
+                .sorted();
+    }
+
+    /** Returns where the group reads on; null if it has no offset, or the partition has no leader. */
+    private FirstUnread.Place next(Group group, TopicPartition partition) {
+        Long offset = group.offsets().get(partition);
+        Long start = logs.starts().get(partition);
+        return offset == null || start == null ? null : new FirstUnread.Place(partition, Math.max(offset, start));
+    }
+
+    /** @param owner null if no member has the partition */
+    private LagReport.Row row(
+            Cluster cluster, Group group, TopicPartition partition, TopicPartitionInfo state, MemberDescription owner) {
+        Long end = logs.ends().get(partition);
+        FirstUnread.Place next = next(group, partition);
+        Lag lag = null;
+        if (next != null) {
+            // Where no record could be read, every offset counts.
+            Lag.Unread first = unread.getOrDefault(next, new Lag.Unread(next.offset(), -1));
+            lag = group.lag(partition, logs.bounds(partition), first, nowMs);
+        }
+        // The coordinator's sample may be older than the offsets that this command has read.
+        PartitionPace sampled = lag == null ? null : verdicts.get(new Reader(group.name(), partition));
+        boolean fits = sampled != null
+                && sampled.pace() != null
+                && sampled.pace().fits(group.offsets().get(partition), lag.records());
+        String transaction =
+                sampled != null && sampled.stableOffset() == logs.stable().get(partition)
                         ? sampled.transactionalId()
                         : null;
-                report.add(new LagReport.Row(
-                        group.name(),
-                        partition,
-                        group.offsets().get(partition),
-                        end,
-                        lag == null ? null : lag.records(),
-                        unread.containsKey(partition) ? lag.ageMs() / 1_000 : null,
-                        owner == null ? null : owner.clientId(),
-                        fits ? sampled.pace() : null,
-                        transaction,
-                        end == null
-                                ? Causes.ofReplicas(state, cluster.liveBrokers(), 1)
-                                : causes(group, partition, owner != null, logs, lag, transaction)));
-            }
-        }
+        return new LagReport.Row(
+                group.name(),
+                partition,
+                group.offsets().get(partition),
+                end,
+                lag == null ? null : lag.records(),
+                unread.containsKey(next) ? lag.ageMs() / 1_000 : null,
+                owner == null ? null : owner.clientId(),
+                fits ? sampled.pace() : null,
+                transaction,
+                end == null
+                        ? Causes.ofReplicas(state, cluster.liveBrokers(), 1)
+                        : causes(group, partition, owner != null, logs, lag, transaction));
     }
 
     /** Returns no verdicts rather than fail: the lag is worth printing without them. */
-    private Map<TopicPartition, PartitionPace> verdicts(Cluster cluster, Group group) {
-        Optional<List<PartitionPace>> rows = Optional.empty();
+    private Map<Reader, PartitionPace> verdicts(Cluster cluster, Collection<Group> groups) {
+        Map<Reader, PartitionPace> found = new HashMap<>();
         try {
-            if (givesVerdicts) {
-                rows = new OwnCalls(cluster).paces(group.name());
-            }
+            new OwnCalls(cluster)
+                    .paces(groups.stream().map(Group::name).toList())
+                    .forEach(row ->
+                            found.put(new Reader(row.group(), new TopicPartition(row.topic(), row.partition())), row));
         } catch (IOException | KafkaException e) {
             terminal.note("the cluster does not say which groups are stuck or slow: " + e.getMessage());
         }
-        givesVerdicts = rows.isPresent();
-        Map<TopicPartition, PartitionPace> verdicts = new HashMap<>();
-        rows.orElse(List.of()).forEach(row -> verdicts.put(new TopicPartition(row.topic(), row.partition()), row));
-        return verdicts;
+        return found;
     }
 
     /** @param lag null if no offset is committed */
