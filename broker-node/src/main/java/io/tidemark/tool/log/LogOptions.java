@@ -62,8 +62,7 @@ final class LogOptions {
         for (Path directory : directories) {
             try {
                 if (PartitionFiles.isPartition(disk, directory)) {
-                    found.add(new ReplicaFiles(
-                            directory.toString(), disk, main().directories, directory, Optional::empty));
+                    found.add(new ReplicaFiles(directory.toString(), main().directories, directory, Optional::empty));
                 } else if (isBlank(directory)) {
                     diskMissing = true;
                     note("not read: " + directory + " is not formatted and has no log; is its disk mounted?");
@@ -79,8 +78,8 @@ final class LogOptions {
             note("not read: " + wrong);
         }
         folders.search()
-                .forEach((replica, paths) -> paths.forEach(path -> found.add(new ReplicaFiles(
-                        replica.broker(), disk, main().directories, path, () -> folders.follow(replica)))));
+                .forEach((replica, paths) -> paths.forEach(path -> found.add(
+                        new ReplicaFiles(replica.broker(), main().directories, path, () -> folders.follow(replica)))));
         if (found.isEmpty()) {
             String what = topic == null ? "a partition" : partition == null ? topic : topic + "-" + partition;
             throw new IOException("none of " + directories + " contains " + what);

@@ -3,8 +3,6 @@ package io.tidemark.tool.log;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.broker.storage.directory.StoredDirectories;
 import io.tidemark.broker.storage.directory.StoredDirectory;
-import io.tidemark.broker.storage.directory.StoredOffsets;
-import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.PartitionFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +22,6 @@ final class ReplicaFiles {
     private static final int MOST_LOOKS = 2 * LOOKS_PER_SECOND;
 
     private final String broker;
-    private final Disk disk;
     private final StoredDirectories directories;
     private final Supplier<Optional<Path>> successor;
     private Path directory;
@@ -34,15 +31,9 @@ final class ReplicaFiles {
      * @param broker the name of the broker, or the folder if no broker is known
      * @param successor finds the folder after a move to another disk
      */
-    ReplicaFiles(
-            String broker,
-            Disk disk,
-            StoredDirectories directories,
-            Path directory,
-            Supplier<Optional<Path>> successor) {
+    ReplicaFiles(String broker, StoredDirectories directories, Path directory, Supplier<Optional<Path>> successor) {
         this.successor = successor;
         this.broker = broker;
-        this.disk = disk;
         this.directories = directories;
         this.directory = directory;
     }
@@ -58,7 +49,7 @@ final class ReplicaFiles {
 
     /** Names the data directory too, for a broker that has the partition in several. */
     ReplicaFiles withDirectory() {
-        return new ReplicaFiles(broker + " in " + directory.getParent(), disk, directories, directory, successor);
+        return new ReplicaFiles(broker + " in " + directory.getParent(), directories, directory, successor);
     }
 
     boolean isInPlace() {
@@ -106,11 +97,11 @@ final class ReplicaFiles {
 
     /** Files that were opened before this call may end below the result. */
     OptionalLong storedHighWatermark() throws IOException {
-        return StoredOffsets.highWatermark(disk, directory);
+        return dataDirectory().offsets().highWatermark(directory);
     }
 
     long storedLogStart() throws IOException {
-        return StoredOffsets.logStart(disk, directory);
+        return dataDirectory().offsets().logStart(directory);
     }
 
     @Override

@@ -30,6 +30,7 @@ public final class StoredDirectory implements AutoCloseable {
     private final Path root;
     private final boolean stoppedInOrder;
     private final Map<LogName, Long> recoveryPoints;
+    private final StoredOffsets offsets;
 
     private boolean journalInUse;
     private JournalContent journal = JournalContent.NONE;
@@ -39,6 +40,7 @@ public final class StoredDirectory implements AutoCloseable {
     StoredDirectory(Disk disk, Path root) throws IOException {
         this.disk = disk;
         this.root = root;
+        this.offsets = new StoredOffsets(disk, root);
         this.stoppedInOrder = disk.exists(root.resolve(CleanShutdownFile.NAME));
         this.recoveryPoints = new OffsetCheckpoint(disk, root.resolve(DataDirectory.RECOVERY_POINTS)).read();
         if (hasJournal()) {
@@ -71,6 +73,10 @@ public final class StoredDirectory implements AutoCloseable {
 
     public Path root() {
         return root;
+    }
+
+    public StoredOffsets offsets() {
+        return offsets;
     }
 
     /** True if a running broker has a journal here, so that the segments can lack the newest records (J13). */
@@ -114,9 +120,9 @@ public final class StoredDirectory implements AutoCloseable {
                 new PartitionId(topic.get(), name.partition()),
                 stamp,
                 new JournalTail.Stored(
-                        StoredOffsets.logStart(disk, folder),
+                        offsets.logStart(folder),
                         recoveryPoint,
-                        StoredOffsets.highWatermark(disk, folder).orElse(0))));
+                        offsets.highWatermark(folder).orElse(0))));
     }
 
     @Override

@@ -147,6 +147,8 @@ class LongNamesTest {
     @ParameterizedTest(name = "{index}")
     @MethodSource("names")
     void toolsFindTheHighWatermark(LogName name) throws IOException {
-        assertThat(StoredOffsets.highWatermark(disk, stored(name).directory())).hasValue(10);
+        Path folder = stored(name).directory();
+        assertThat(new StoredOffsets(disk, folder.getParent()).highWatermark(folder))
+                .hasValue(10);
     }
 }
