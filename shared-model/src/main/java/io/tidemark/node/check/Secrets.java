@@ -1,5 +1,6 @@
 package io.tidemark.node.check;
 
+import com.google.common.base.Ascii;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.SavedText;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -34,16 +36,39 @@ public final class Secrets {
     private static final Pattern OPTION =
             Pattern.compile("(?i)(?:password|secret|token|user_[^\\s=]*)\\s*=\\s*" + VALUE);
 
-    /** Each of these has the secret as its only group. They are possessive, because clients choose parts of a log's text. */
-    private static final List<Pattern> SHAPES = List.of(
-            SecretKeys.LOGIN_IN_URL,
-            Pattern.compile("(?i)(?:password|passwd|secret|secret[._]access[._]key)\"? ?[=:] ?" + VALUE),
-            Pattern.compile("(?i)token(?:\" ?:| ?=) ?" + VALUE),
-            Pattern.compile("\\suser_[^\\s=]++=(" + QUOTED + ")"),
-            Pattern.compile("(?i)authorization: ?(?:bearer|basic) (\\S++)"),
-            Pattern.compile("(?<![\\w-])(eyJ[\\w-]{8,}+\\.[\\w-]++\\.[\\w-]*+)"),
-            Pattern.compile("(?s)PRIVATE KEY-----((?:(?!-----).){1,20000}+)-----END"),
-            Pattern.compile("PRIVATE KEY-----((?:\\s++[A-Za-z0-9+/=]{40,}+)++)"));
+    /**
+     * A form of secrets. Searching for a regular expression in megabytes of metrics would take seconds, so it is tried only
+     * where its first characters stand.
+     *
+     * @param begin these characters in lower case
+     * @param pattern has the secret as its only group, and is possessive, because clients choose parts of a log's text
+     */
+    private record Shape(String begin, Pattern pattern) {
+        Shape(String begin, String pattern) {
+            this(begin, Pattern.compile(pattern));
+        }
+
+        void mark(String text, String lowerCase, BitSet secret) {
+            Matcher matcher = pattern.matcher(text).useTransparentBounds(true);
+            for (int at = lowerCase.indexOf(begin); at >= 0; at = lowerCase.indexOf(begin, at + 1)) {
+                if (matcher.region(at, text.length()).lookingAt()) {
+                    secret.set(matcher.start(1), matcher.end(1));
+                    at = matcher.end() - 1;
+                }
+            }
+        }
+    }
+
+    private static final List<Shape> SHAPES = List.of(
+            new Shape("://", SecretKeys.LOGIN_IN_URL),
+            new Shape("passw", "(?i)(?:password|passwd)\"? ?[=:] ?" + VALUE),
+            new Shape("secret", "(?i)(?:secret|secret[._]access[._]key)\"? ?[=:] ?" + VALUE),
+            new Shape("token", "(?i)token(?:\" ?:| ?=) ?" + VALUE),
+            new Shape("user_", "(?<=\\s)user_[^\\s=]++=(" + QUOTED + ")"),
+            new Shape("authorization:", "(?i)authorization: ?(?:bearer|basic) (\\S++)"),
+            new Shape("eyj", "(?<![\\w-])(eyJ[\\w-]{8,}+\\.[\\w-]++\\.[\\w-]*+)"),
+            new Shape("private key", "(?s)PRIVATE KEY-----((?:(?!-----).){1,20000}+)-----END"),
+            new Shape("private key", "PRIVATE KEY-----((?:\\s++[A-Za-z0-9+/=]{40,}+)++)"));
 
     private final Set<String> values = new HashSet<>();
 
@@ -124,8 +149,8 @@ public final class Secrets {
     /** Finds all secrets before it replaces any, because a replacement could cut another secret in two. */
     public String removeFrom(String text) {
         BitSet secret = new BitSet();
-        SHAPES.forEach(
-                shape -> shape.matcher(text).results().forEach(found -> secret.set(found.start(1), found.end(1))));
+        String lowerCase = Ascii.toLowerCase(text);
+        SHAPES.forEach(shape -> shape.mark(text, lowerCase, secret));
         for (String value : values) {
             for (int at = text.indexOf(value); at >= 0; at = text.indexOf(value, at + 1)) {
                 secret.set(at, at + value.length());
