@@ -26,6 +26,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.thirdparty.io.netty.util.internal.logging.InternalLoggerFactory;
+import org.apache.ratis.thirdparty.io.netty.util.internal.logging.Slf4JLoggerFactory;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
@@ -43,6 +45,8 @@ public final class RatisProperties {
     static {
         // It writes noise to standard error, bypassing the log.
         TRANSPORT_LOG.setLevel(Level.WARNING);
+        // A command has no log. Netty would start Log4j in its place, which takes longer than the command's own work.
+        InternalLoggerFactory.setDefaultFactory(Slf4JLoggerFactory.INSTANCE);
     }
 
     private RatisProperties() {}

@@ -1,14 +1,18 @@
 package io.tidemark.quorum.status;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.Threads;
 import io.tidemark.quorum.ratis.ControllerClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -48,9 +52,11 @@ public final class StatusProbe {
         ExecutorService threads = Executors.newCachedThreadPool(Threads.daemon("status"));
         try {
             CountDownLatch clients = new CountDownLatch(controllers.size());
+            Map<ByteString, ClusterImage> images = new ConcurrentHashMap<>();
             List<Future<QuorumQuery.StatusAnswer>> asked = new ArrayList<>();
             for (QuorumVoter controller : controllers) {
-                asked.add(threads.submit(() -> askOne(controller, controllers, clusterId, rpc, timeoutMs, clients)));
+                asked.add(threads.submit(
+                        () -> askOne(controller, controllers, clusterId, rpc, timeoutMs, clients, images)));
             }
             boolean loaded = clients.await(LOADING_MS, TimeUnit.MILLISECONDS);
             long deadline = System.nanoTime() + (loaded ? TimeUnit.MILLISECONDS.toNanos(timeoutMs) : 0);
@@ -83,10 +89,11 @@ public final class StatusProbe {
             String clusterId,
             QuorumRpc rpc,
             long timeoutMs,
-            CountDownLatch clients)
+            CountDownLatch clients,
+            Map<ByteString, ClusterImage> images)
             throws IOException {
         try (ControllerClient client = counted(controller, all, clusterId, rpc, timeoutMs, clients)) {
-            return QueryCodec.decodeStatus(client.ask(new QuorumQuery.Status()));
+            return QueryCodec.decodeStatus(client.ask(new QuorumQuery.Status()), images);
         }
     }
 

@@ -27,6 +27,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumQuery;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -379,6 +380,11 @@ public final class QueryCodec {
 
     /** Throws {@link QueryFailedException} with the controller's message if it had no answer. */
     public static QuorumQuery.StatusAnswer decodeStatus(byte[] bytes) {
+        return decodeStatus(bytes, new HashMap<>());
+    }
+
+    /** @param images those of other answers by their bytes, so that controllers that agree cost only one decoding */
+    public static QuorumQuery.StatusAnswer decodeStatus(byte[] bytes, Map<ByteString, ClusterImage> images) {
         StatusAnswerP answer = answer(bytes, QuorumQueryAnswerP.KindCase.STATUS).getStatus();
         return new QuorumQuery.StatusAnswer(
                 answer.getNode(),
@@ -388,7 +394,8 @@ public final class QueryCodec {
                 answer.getAppliedIndex(),
                 answer.getVoidEntries(),
                 answer.getDigest(),
-                SnapshotCodec.received(answer.getImage()),
+                images.computeIfAbsent(
+                        answer.getImage().toByteString(), image -> SnapshotCodec.decode(image.toByteArray())),
                 Map.copyOf(answer.getFastPathOffMap()),
                 List.copyOf(answer.getMembersList()));
     }
