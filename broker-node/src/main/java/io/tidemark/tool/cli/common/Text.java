@@ -21,6 +21,19 @@ public final class Text {
         return text.indexOf('\uFFFD') < 0 || Arrays.equals(text.getBytes(UTF_8), bytes) ? text : null;
     }
 
+    /** True if these bytes may be printed as they are, which spares most records a decoding and an encoding. */
+    public static boolean isPrintableAscii(byte[] bytes) {
+        if (bytes == null) {
+            return false;
+        }
+        for (byte one : bytes) {
+            if (one < ' ' || one > '~') {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Escapes control characters, and all bytes beyond ASCII unless the whole is UTF-8. */
     public static String printable(byte[] bytes) {
         if (bytes == null) {

@@ -114,6 +114,12 @@ public final class Consume extends ClientCommand {
         }
     }
 
+    /** A member takes fewer records at a time, because it must commit and poll again while a slow reader blocks its output. */
+    @Override
+    protected Map<String, String> defaults() {
+        return group == null ? Map.of("max.poll.records", "10000", "receive.buffer.bytes", "-1") : Map.of();
+    }
+
     @Override
     protected void run(Cluster cluster) {
         IsolationLevel isolation = uncommitted ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;

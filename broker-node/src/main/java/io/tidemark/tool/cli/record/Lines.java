@@ -35,8 +35,12 @@ final class Lines {
         while (end >= 0) {
             for (int i = start; i < end; i++) {
                 if (buffer[i] == '\n') {
-                    line.write(buffer, start, i - start);
+                    int from = start;
                     start = i + 1;
+                    if (line.size() == 0) {
+                        return bare(Arrays.copyOfRange(buffer, from, i));
+                    }
+                    line.write(buffer, from, i - from);
                     return bare(line.toByteArray());
                 }
             }

@@ -2,6 +2,7 @@ package io.tidemark.tool.cli.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterables;
 import com.google.common.primitives.Bytes;
 import io.tidemark.tool.cli.common.Causes;
 import io.tidemark.tool.cli.common.ClientCommand;
@@ -24,6 +25,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -95,9 +98,20 @@ public final class Produce extends ClientCommand {
 
     private long sent;
 
+    // The options as bytes, which all records share.
+    private List<Header> commonHeaders;
+    private byte[] commonKey;
+    private byte[] between;
+
     @Override
     protected void checkUsage() {
-        headers.forEach(Text::pair);
+        commonHeaders = headers.stream()
+                .map(Text::pair)
+                .<Header>map(header ->
+                        new RecordHeader(header.getKey(), header.getValue().getBytes(UTF_8)))
+                .toList();
+        commonKey = key == null ? null : key.getBytes(UTF_8);
+        between = separator == null ? null : separator.replace("\\t", "\t").getBytes(UTF_8);
         if (Stream.of(json, separator != null, key != null)
                         .filter(given -> given)
                         .count()
@@ -206,31 +220,32 @@ public final class Produce extends ClientCommand {
     }
 
     private ProducerRecord<byte[], byte[]> record(byte[] line) throws IOException {
-        ProducerRecord<byte[], byte[]> read = json ? RecordJson.parse(name, line) : ofText(line);
-        headers.stream()
-                .map(Text::pair)
-                .forEach(header ->
-                        read.headers().add(header.getKey(), header.getValue().getBytes(UTF_8)));
-        boolean deletes = tombstones && read.value() != null && read.value().length == 0;
-        return new ProducerRecord<>(
-                name,
-                keepPartitions ? read.partition() : partition,
-                read.timestamp(),
-                read.key(),
-                deletes ? null : read.value(),
-                read.headers());
-    }
-
-    private ProducerRecord<byte[], byte[]> ofText(byte[] line) {
-        if (separator == null) {
-            return new ProducerRecord<>(name, key == null ? null : key.getBytes(UTF_8), line);
+        if (json) {
+            ProducerRecord<byte[], byte[]> read = RecordJson.parse(name, line);
+            return record(
+                    keepPartitions ? read.partition() : partition,
+                    read.timestamp(),
+                    read.key(),
+                    read.value(),
+                    Iterables.concat(read.headers(), commonHeaders));
+        } else if (separator == null) {
+            return record(partition, null, commonKey, line, commonHeaders);
         }
-        byte[] between = separator.replace("\\t", "\t").getBytes(UTF_8);
         int at = Bytes.indexOf(line, between);
         if (at < 0) {
             throw new IllegalArgumentException("it has no '" + separator + "' between key and value");
         }
-        return new ProducerRecord<>(
-                name, Arrays.copyOf(line, at), Arrays.copyOfRange(line, at + between.length, line.length));
+        return record(
+                partition,
+                null,
+                Arrays.copyOf(line, at),
+                Arrays.copyOfRange(line, at + between.length, line.length),
+                commonHeaders);
+    }
+
+    private ProducerRecord<byte[], byte[]> record(
+            Integer to, Long timestamp, byte[] keyBytes, byte[] value, Iterable<Header> all) {
+        boolean deletes = tombstones && value != null && value.length == 0;
+        return new ProducerRecord<>(name, to, timestamp, keyBytes, deletes ? null : value, all);
     }
 }

@@ -46,10 +46,10 @@ final class RecordFormat {
     private void print(byte[] bytes, String json, PrintStream out) {
         if (json != null) {
             out.print(json);
-        } else if (!raw) {
+        } else if (!raw && !Text.isPrintableAscii(bytes)) {
             out.print(Text.printable(bytes));
         } else if (bytes != null) {
-            out.writeBytes(bytes);
+            out.write(bytes, 0, bytes.length);
         }
     }
 }
