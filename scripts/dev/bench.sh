@@ -121,7 +121,8 @@ compile_benchmark() {
 
 if [[ " $*" == *" --against"* || " $* " == *" --only interfaces "* ]]; then
   main=AgainstMain
-  [[ " $*" == *" --against"* ]] || { main=InterfacesMain && "$ROOT/scripts/kafka.sh" --fetch; }
+  [[ " $*" == *" --against"* ]] || main=InterfacesMain
+  [[ $main == AgainstMain || " $* " =~ \ --(alone|help)\  ]] || "$ROOT/scripts/kafka.sh" --fetch
   compile_benchmark
   exec "${JAVA_HOME:-$(newest_jdk)}/bin/java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 "${LIBRARY_OPTIONS[@]}" \
     "-Dtidemark.scripts=$ROOT/scripts" -Dslf4j.internal.verbosity=WARN \

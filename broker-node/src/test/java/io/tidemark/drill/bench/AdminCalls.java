@@ -28,22 +28,44 @@ final class AdminCalls {
         Map<String, Function<Admin, Future<?>>> calls = new LinkedHashMap<>();
         calls.put("describeCluster", admin -> admin.describeCluster().nodes());
         calls.put("describeFeatures", admin -> admin.describeFeatures().featureMetadata());
-        calls.put("describeMetadataQuorum", admin -> admin.describeMetadataQuorum().quorumInfo());
+        calls.put(
+                "describeMetadataQuorum",
+                admin -> admin.describeMetadataQuorum().quorumInfo());
         calls.put("listTopics", admin -> admin.listTopics().names());
         calls.put("describeTopics", admin -> admin.describeTopics(topics).allTopicNames());
         calls.put("listConfigResources", admin -> admin.listConfigResources().all());
         calls.put("describeConfigs", admin -> admin.describeConfigs(settings).all());
-        calls.put("listOffsets", admin -> admin.listOffsets(Maps.toMap(partitions, _ -> OffsetSpec.latest())).all());
-        calls.put("describeProducers", admin -> admin.describeProducers(partitions).all());
-        calls.put("describeLogDirs", admin -> admin.describeLogDirs(List.of(1, 2, 3)).allDescriptions());
-        calls.put("listPartitionReassignments", admin -> admin.listPartitionReassignments().reassignments());
+        calls.put(
+                "listOffsets",
+                admin -> admin.listOffsets(Maps.toMap(partitions, _ -> OffsetSpec.latest()))
+                        .all());
+        calls.put(
+                "describeProducers",
+                admin -> admin.describeProducers(partitions).all());
+        calls.put(
+                "describeLogDirs",
+                admin -> admin.describeLogDirs(List.of(1, 2, 3)).allDescriptions());
+        calls.put(
+                "listPartitionReassignments",
+                admin -> admin.listPartitionReassignments().reassignments());
         calls.put("listGroups", admin -> admin.listGroups().all());
-        calls.put("describeConsumerGroups", admin -> admin.describeConsumerGroups(groups).all());
-        calls.put("listConsumerGroupOffsets", admin -> admin.listConsumerGroupOffsets(Maps.toMap(groups, _ -> new ListConsumerGroupOffsetsSpec())).all());
+        calls.put(
+                "describeConsumerGroups",
+                admin -> admin.describeConsumerGroups(groups).all());
+        calls.put(
+                "listConsumerGroupOffsets",
+                admin -> admin.listConsumerGroupOffsets(Maps.toMap(groups, _ -> new ListConsumerGroupOffsetsSpec()))
+                        .all());
         calls.put("listTransactions", admin -> admin.listTransactions().all());
-        calls.put("describeAcls", admin -> admin.describeAcls(AclBindingFilter.ANY).values());
-        calls.put("describeClientQuotas", admin -> admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
-        calls.put("describeUserScramCredentials", admin -> admin.describeUserScramCredentials().all());
+        calls.put(
+                "describeAcls",
+                admin -> admin.describeAcls(AclBindingFilter.ANY).values());
+        calls.put(
+                "describeClientQuotas",
+                admin -> admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
+        calls.put(
+                "describeUserScramCredentials",
+                admin -> admin.describeUserScramCredentials().all());
         return calls;
     }
 }

@@ -6,22 +6,46 @@ import io.tidemark.docs.ScratchTree;
 import io.tidemark.server.ProcessCluster.Run;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the shortest comparison of two real clusters. Its figures mean nothing. */
+/** Runs the shortest benchmarks on real clusters. Their figures mean nothing. */
 @Tag("long")
 class ComparisonScriptTest {
-    @Test
-    void comparisonNamesBothSidesPrintsRatiosAndLeavesNoFile(@TempDir Path tree) throws Exception {
-        ScratchTree shell = new ScratchTree(tree);
+    @TempDir
+    private Path tree;
+
+    private ScratchTree shell;
+
+    @BeforeEach
+    void copyTheScript() throws Exception {
+        shell = new ScratchTree(tree);
         Path script = Files.createDirectory(tree.resolve("scripts/dev")).resolve("bench.sh");
         Files.copy(ScratchTree.ROOT.resolve("scripts/dev/bench.sh"), script);
-        Files.createSymbolicLink(
-                Files.createDirectories(tree.resolve("broker-node")).resolve("src"),
-                ScratchTree.ROOT.resolve("broker-node/src"));
+        for (String module : List.of("broker-node", "metadata-quorum")) {
+            Files.createSymbolicLink(
+                    Files.createDirectories(tree.resolve(module)).resolve("src"),
+                    ScratchTree.ROOT.resolve(module + "/src"));
+        }
+    }
 
+    @Test
+    void interfacesOfEachKindAreMeasured() throws Exception {
+        Run run = shell.run("scripts/dev/bench.sh --only interfaces --sizes 10 --alone --data clusters"
+                + " --rows 'start topic|group lag$|stream|show --at|/metrics$|console topics$|listTopics'");
+
+        assertThat(run.status()).as(run.output()).isZero();
+        for (String kind : List.of("start", "command", "stream", "history", "page", "console", "admin")) {
+            assertThat(run.output()).containsPattern("(?m)^( +[0-9.]+){5} +" + kind + " ");
+        }
+        assertThat(tree.resolve("clusters")).isEmptyDirectory();
+    }
+
+    @Test
+    void comparisonNamesBothSidesPrintsRatiosAndLeavesNoFile() throws Exception {
         Run run = shell.run(
                 "scripts/dev/bench.sh --against-loops 1 --only replay-paced --seconds 8 --warm-up-seconds 0 --data clusters");
 

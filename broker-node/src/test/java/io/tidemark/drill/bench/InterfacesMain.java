@@ -1,13 +1,12 @@
 package io.tidemark.drill.bench;
 
-import io.tidemark.tls.SecretFile;
-import java.util.UUID;
-import io.tidemark.drill.run.Tool;
 import com.google.common.base.Splitter;
 import io.tidemark.drill.bench.ComparedCluster.Build;
 import io.tidemark.drill.bench.InterfaceRow.Kind;
+import io.tidemark.drill.run.Tool;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.inspect.LogSpeed;
+import io.tidemark.tls.SecretFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -64,26 +64,37 @@ public final class InterfacesMain implements Callable<Integer> {
             names = "--sizes",
             split = ",",
             paramLabel = "N",
-            description = "topics, groups and ACLs (10,1000,10000). For each, the long metadata log has 100 entries, and"
-                    + " produce and consume have 1,000 lines")
+            description =
+                    "topics, groups and ACLs (10,1000,10000). For each, the long metadata log has 100 entries, and"
+                            + " produce and consume have 1,000 lines")
     private List<Integer> sizes;
 
-    @Option(names = "--rows", paramLabel = "REGEX", description = "only the rows that contain this, such as 'group lag'")
+    @Option(
+            names = "--rows",
+            paramLabel = "REGEX",
+            description = "only the rows that contain this, such as 'group lag'")
     private Pattern wanted = Pattern.compile("");
 
     @Option(names = "--alone", description = "leaves out the other tools")
     private boolean alone;
 
-    @Option(names = "--seed", paramLabel = "N", description = "chooses names, offsets and records (by default a new one)")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "chooses names, offsets and records (by default a new one)")
     private long seed = System.currentTimeMillis() % 1_000_000;
 
     @Option(names = "--at-most", paramLabel = "N", description = "seconds for one call (${DEFAULT-VALUE})")
     private int mostSeconds = 60;
 
+    @Option(names = "--data", paramLabel = "DIR", description = "for the cluster's data (a temporary directory)")
+    private Path parent = Path.of(System.getProperty("java.io.tmpdir"));
+
     @Option(
             names = "--keep",
             paramLabel = "DIR",
-            description = "leaves the cluster running there, so that the next run with this folder and seed need not fill one")
+            description =
+                    "leaves the cluster running there, so that the next run with this folder and seed need not fill one")
     private Path kept;
 
     @Option(
@@ -106,7 +117,8 @@ public final class InterfacesMain implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        folder = kept == null ? Files.createTempDirectory("tidemark-bench.") : kept.toAbsolutePath();
+        folder = (kept == null ? Files.createTempDirectory(Files.createDirectories(parent), "tidemark-bench.") : kept)
+                .toAbsolutePath();
         // This is where commands look for the data of the inventory, if the folder is their XDG_STATE_HOME.
         Path data = folder.resolve("tidemark/data/cluster");
         inventory = data.resolve("cluster.conf");
@@ -139,8 +151,13 @@ public final class InterfacesMain implements Callable<Integer> {
         System.out.println("seed " + seed);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             CostMeter meter = new CostMeter(
-                    cluster.servers(), List.of(HEALTH_PORT, HEALTH_PORT + 1, HEALTH_PORT + 2), Files.readString(token), Duration.ofSeconds(mostSeconds));
-            for (int size : sizes == null ? List.of(10, 1_000, 10_000) : sizes.stream().sorted().toList()) {
+                    cluster.servers(),
+                    List.of(HEALTH_PORT, HEALTH_PORT + 1, HEALTH_PORT + 2),
+                    Files.readString(token),
+                    Duration.ofSeconds(mostSeconds));
+            for (int size : sizes == null
+                    ? List.of(10, 1_000, 10_000)
+                    : sizes.stream().sorted().toList()) {
                 measure(size, cluster, admin, meter);
             }
         }
@@ -153,7 +170,8 @@ public final class InterfacesMain implements Callable<Integer> {
         List<InterfaceRow> rows = Stream.concat(
                         InterfaceRow.read(scripts.toAbsolutePath().getParent()).stream(),
                         calls.keySet().stream().map(name -> new InterfaceRow(Kind.ADMIN, name, "")))
-                .filter(row -> row.kind() != Kind.UNTIMED && wanted.matcher(row.name()).find())
+                .filter(row ->
+                        row.kind() != Kind.UNTIMED && wanted.matcher(row.name()).find())
                 .toList();
         System.out.println("\n== " + size + " topics, groups and ACLs");
         population.grow(admin, cluster.bootstrap(), size);
@@ -166,7 +184,8 @@ public final class InterfacesMain implements Callable<Integer> {
                 case HISTORY -> run(meter, row.what());
                 case ADMIN -> {
                     meter.newRequests();
-                    Cost cost = median(meter, () -> calls.get(row.what()).apply(admin).get(mostSeconds, TimeUnit.SECONDS));
+                    Cost cost = median(
+                            meter, () -> calls.get(row.what()).apply(admin).get(mostSeconds, TimeUnit.SECONDS));
                     yield cost.withRequests(meter.newRequests() / CALLS);
                 }
                 default -> {
@@ -178,12 +197,14 @@ public final class InterfacesMain implements Callable<Integer> {
                 }
             };
             failed |= own.failure() != null;
-            System.out.println(report.line(row, size, own, alone || row.beside().isEmpty() ? null : run(meter, row.beside())));
+            System.out.println(
+                    report.line(row, size, own, alone || row.beside().isEmpty() ? null : run(meter, row.beside())));
         }
     }
 
     /** Makes the inputs that these rows need, and sets the values that stand for the words in capitals. */
-    private void prepare(Population population, int size, List<InterfaceRow> rows, String bootstrap) throws IOException {
+    private void prepare(Population population, int size, List<InterfaceRow> rows, String bootstrap)
+            throws IOException {
         Path inputs = Files.createTempDirectory(folder, "inputs-");
         long entries = (long) ENTRIES_OF_AN_ITEM * size;
         values.putAll(Map.of(
@@ -234,7 +255,10 @@ public final class InterfacesMain implements Callable<Integer> {
     /** Runs kcat or a command of tidemark. A file after "<" is its input. */
     private Cost run(CostMeter meter, String line) throws Exception {
         List<String> parts = Splitter.on(" < ").splitToList(line);
-        List<String> words = new ArrayList<>(Splitter.on(' ').splitToStream(parts.getFirst()).map(this::filled).toList());
+        List<String> words = new ArrayList<>(Splitter.on(' ')
+                .splitToStream(parts.getFirst())
+                .map(this::filled)
+                .toList());
         if (!words.getFirst().equals("kcat")) {
             words.addFirst(scripts.resolve("tidemark").toString());
         }

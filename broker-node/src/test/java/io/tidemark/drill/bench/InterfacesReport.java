@@ -10,7 +10,8 @@ import java.util.Map;
 /** Turns the costs of {@link InterfacesMain} into lines, and names the targets that each misses. Sizes come in rising order. */
 final class InterfacesReport {
     static final String HEADING = String.format(
-            "%8s %8s %6s %8s %9s %8s %8s  %s", "s", "CPU s", "MB", "nodes' s", "requests", "beside s", "its CPU", "row");
+            "%8s %8s %6s %8s %9s %8s %8s  %s",
+            "s", "CPU s", "MB", "nodes' s", "requests", "beside s", "its CPU", "row");
 
     /** Ten times the input may cost twelve times as much. */
     private static final double MOST_GROWTH = 1.2;
@@ -42,7 +43,9 @@ final class InterfacesReport {
                         own.megabytes(),
                         own.serverCpuSeconds(),
                         own.requests(),
-                        beside == null ? "" : String.format(Locale.ROOT, "%8.3f %8.2f", beside.seconds(), beside.cpuSeconds()),
+                        beside == null
+                                ? ""
+                                : String.format(Locale.ROOT, "%8.3f %8.2f", beside.seconds(), beside.cpuSeconds()),
                         row.name())
                 + (missed.isEmpty() ? "" : "  MISSED: " + String.join("; ", missed))
                 + (own.failure() == null ? "" : "  FAILED: " + own.failure())
@@ -73,7 +76,8 @@ final class InterfacesReport {
                 missed.add("memory grows faster than the input");
             }
             if (row.kind() != Kind.STREAM
-                    && own.requests() - before.cost.requests() > Math.max(SMALL, (size - before.size) / ITEMS_OF_A_REQUEST)) {
+                    && own.requests() - before.cost.requests()
+                            > Math.max(SMALL, (size - before.size) / ITEMS_OF_A_REQUEST)) {
                 missed.add("requests grow with the items");
             }
         }
