@@ -7,8 +7,9 @@
 #
 # A node spends most of its start on loading classes. An archive comes from a short run of a node on this machine, and
 # fits only this Java and these jars in their present folder. Nodes also run without archives, but start more slowly and
-# need more memory. The build, "tidemark cluster deploy", the .deb and the image run this script; run it yourself if you
-# unpacked the tarball by hand. If no archive can be made for a role, the script prints that and does not fail.
+# need more memory. The build, "tidemark cluster deploy", the .deb and the image run this script, and so does the first
+# command on a terminal in a tarball that you unpacked by hand. If no archive can be made for a role, the script prints
+# that and does not fail.
 #
 # Environment: JAVA_HOME, TMPDIR.
 set -euo pipefail
@@ -95,7 +96,7 @@ run_node() {
     if [[ $1 != controller ]]; then
       client_options
       TIDEMARK_OPERATOR='' "$JAVA" "${CLIENT_OPTIONS[@]}" "${of_client[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.RehearsalMain \
-        "127.0.0.1:$port" ${of_client[0]:+"$home/backup"} >>"$home/logs/out" 2>&1 || rm -f "$archive"
+        "127.0.0.1:$port" ${of_client[0]:+"$home"} >>"$home/logs/out" 2>&1 || rm -f "$archive"
     fi
     ! kill -TERM "$node" 2>/dev/null || wait "$node" || true
   fi

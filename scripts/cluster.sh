@@ -954,7 +954,9 @@ in_java() {
   if [[ $1 == quorum && $2 != members ]]; then
     jvm_options controller "$data/logs/quorum"
   else
-    jvm_options controller "$data/logs" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"
+    client_options
+    record_missing_archives
+    JVM_OPTIONS=("${CLIENT_OPTIONS[@]}" -XX:MaxRAMPercentage=60)
   fi
   [[ $dry_run == no ]] || printf '%s ' "TIDEMARK_RESOLVED=\$($(hint resolve))"
   TIDEMARK_RESOLVED=$(resolve) java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain "$@"

@@ -238,12 +238,26 @@ quick_start_options() {
 }
 
 # Sets CLIENT_OPTIONS for the commands of io.tidemark.tool.cli, which report failures themselves and have no log.
-# CLASSES_OF may name another archive of classes.
 client_options() {
-  archive_options "${CLASSES_OF:-cli}"
+  archive_options cli
   quick_start_options
   CLIENT_OPTIONS=(-XX:+UseSerialGC "${QUICK_START[@]}" -XX:-UsePerfData "${ARCHIVE_OPTIONS[@]}"
     -Dslf4j.internal.verbosity=WARN -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider)
+}
+
+# True if Linux has 2 GiB free and no container limits them, so that a scratch node does not take a real one's memory.
+has_spare_memory() {
+  [[ -z $(container_heap "") ]] && awk '$1 == "MemAvailable:" && $2 < 2 ^ 21 { exit 1 }' /proc/meminfo 2>/dev/null
+}
+
+# Begins to record the archives in the background if a package that was unpacked by hand lacks them. It does so once for
+# this Java and these jars, and only for a person at a terminal, because a script would not expect further processes.
+record_missing_archives() {
+  [[ -t 2 && ${dry_run:-} != yes && ${CLASS_ARCHIVES:-} == "$ROOT/archives" && ${ARCHIVE_OPTIONS[*]} != *AOTCache* ]] || return 0
+  has_spare_memory && { mkdir -p "$CLASS_ARCHIVES" && mkdir "$(archive_of cli).begun"; } 2>/dev/null || return 0
+  echo "recording classes in the background, once, so that later commands start faster" >&2
+  (set -m; env -i PATH="$PATH" JAVA_HOME="${JAVA_HOME:-}" TMPDIR="${TMPDIR:-}" \
+    nice "$ROOT/bin/class-archives.sh" --missing cli broker controller </dev/null &>/dev/null &)
 }
 
 # Sets KAFKA_PROPERTIES to the system properties in KAFKA_OPTS, with which clients find their JAAS and Kerberos files.
@@ -261,6 +275,7 @@ run_java() {
   require_java
   require_class_path
   client_options
+  record_missing_archives
   kafka_properties
   for stream in 0 1 2; do
     [[ ! -t $stream ]] || terminals+=$stream

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import net.jpountz.lz4.LZ4Factory;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,26 @@ class ClassArchivesScriptTest {
         assertThat(result.err())
                 .isEqualTo("no class archive for a controller was made, it starts without one: no memory left\n");
         assertThat(installation.resolve("archives")).isEmptyDirectory();
+    }
+
+    @Test
+    void firstCommandOnATerminalRecordsTheArchives() throws Exception {
+        Path recorder = installation.resolve("bin/class-archives.sh");
+        Files.writeString(recorder, "#!/bin/sh\necho \"$@\" >>\"$0.calls\"\n");
+        assertThat(recorder.toFile().setExecutable(true)).isTrue();
+        String command = "has_spare_memory() { true; }; client_options; record_missing_archives";
+        String onTerminal = "export -f $(compgen -A function); export ROOT CLASS_ARCHIVES JAVA_RELEASE;"
+                + " SHELL=bash script -qec '" + command + "' /dev/null </dev/null";
+
+        assertThat(withLibrary(command + " 2>&1")).as("a script").isEmpty();
+        assertThat(withLibrary(onTerminal.replace("{ true; }", "{ false; }")))
+                .as("little memory")
+                .isEmpty();
+        assertThat(withLibrary(onTerminal)).contains("in the background");
+        assertThat(withLibrary(onTerminal)).as("the second command").isEmpty();
+        Awaitility.await()
+                .untilAsserted(
+                        () -> assertThat(Path.of(recorder + ".calls")).hasContent("--missing cli broker controller"));
     }
 
     @Test

@@ -516,7 +516,7 @@ abstract class ClusterScriptCases {
             assertThat(folder.resolve("new")).as(command).doesNotExist();
         }
         for (String command : List.of("why t 0", "console")) {
-            assertThat(cluster("--dry-run " + command).out()).contains("log4j2-tools.xml");
+            assertThat(cluster("--dry-run " + command).out()).contains("NOP_FallbackServiceProvider");
         }
     }
 

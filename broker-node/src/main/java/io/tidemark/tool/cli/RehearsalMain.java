@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the usual commands against a scratch node: {@code RehearsalMain HOST:PORT [FOLDER]}. With this run,
- * {@code scripts/class-archives.sh} records the JVM's class archive that shortens the start of {@code tidemark}. If a
- * folder is given, it also makes a backup there and restores it.
+ * Runs the usual commands against a scratch node: {@code RehearsalMain HOST:PORT [HOME]}. With this run,
+ * {@code scripts/class-archives.sh} records the JVM's class archive that shortens the start of {@code tidemark}. If the
+ * folder with the node's file and data is given, it also reads those, and makes and restores a backup there.
  */
 public final class RehearsalMain {
     private static final List<String> COMMANDS = List.of(
@@ -28,14 +28,14 @@ public final class RehearsalMain {
 
     private RehearsalMain() {}
 
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws InterruptedException {
         ProcessStart.begin();
         int status = 0;
         List<String[]> commands =
                 new ArrayList<>(COMMANDS.stream().map(line -> line.split(" ")).toList());
         if (arguments.length > 1) {
-            commands.add(new String[] {"backup", "create", arguments[1]});
-            commands.add(new String[] {"backup", "restore", arguments[1], "--topic", "t", "--as", "u"});
+            commands.add(new String[] {"backup", "create", arguments[1] + "/backup"});
+            commands.add(new String[] {"backup", "restore", arguments[1] + "/backup", "--topic", "t", "--as", "u"});
         }
         for (String[] command : commands) {
             InputStream record = new ByteArrayInputStream("{\"value\":\"v\"}".getBytes(UTF_8));
@@ -44,6 +44,19 @@ public final class RehearsalMain {
                             record, System.out, System.err, Map.of("TIDEMARK_BOOTSTRAP", arguments[0]), false, false),
                     command);
         }
-        System.exit(status);
+        System.exit(arguments.length > 1 ? status | readNode(arguments[1]) : status);
+    }
+
+    private static int readNode(String home) throws InterruptedException {
+        int status = 0;
+        for (String[] command : List.of(
+                new String[] {"node-file", "--node-file", home + "/node.properties", "status"},
+                new String[] {"node-file", "--node-file", home + "/node.properties", "health"},
+                new String[] {"metadata", "--dir", home + "/node", "why"},
+                new String[] {"metadata", "--dir", home + "/node", "show"},
+                new String[] {"log", "--dir", home + "/node", "inspect"})) {
+            status |= ScriptCommands.run(command).orElseThrow();
+        }
+        return status;
     }
 }
