@@ -121,12 +121,15 @@ final class StateDigest {
             hasher.putInt(~partition.history().earlierLoss())
                     .putInt(partition.history().earlierUnclean());
         }
-        for (LeaderHistory.Election election : partition.history().elections()) {
-            hasher.putInt(election.epoch())
+        List<LeaderHistory.Election> elections = partition.history().elections();
+        ByteBuffer elected =
+                ByteBuffer.allocate(3 * Integer.BYTES * elections.size()).order(ByteOrder.LITTLE_ENDIAN);
+        for (LeaderHistory.Election election : elections) {
+            elected.putInt(election.epoch())
                     .putInt(election.leader())
                     .putInt(election.basis().ordinal());
         }
-        return hasher.hash().asLong();
+        return hasher.putBytes(elected.flip()).hash().asLong();
     }
 
     static long of(ConfigResource resource, String key, String value) {
