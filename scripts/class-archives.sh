@@ -95,7 +95,7 @@ run_node() {
     # A broker needs clients too, or its event loops would stand still to load the classes for its first records.
     if [[ $1 != controller ]]; then
       client_options
-      TIDEMARK_OPERATOR='' "$JAVA" "${CLIENT_OPTIONS[@]}" "${of_client[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.RehearsalMain \
+      TIDEMARK_OPERATOR='' "$JAVA" "${CLIENT_OPTIONS[@]}" "${of_client[@]}" -cp "$CLIENT_PATH" io.tidemark.tool.cli.RehearsalMain \
         "127.0.0.1:$port" ${of_client[0]:+"$home"} >>"$home/logs/out" 2>&1 || rm -f "$archive"
     fi
     ! kill -TERM "$node" 2>/dev/null || wait "$node" || true

@@ -953,13 +953,14 @@ in_java() {
   require_class_path
   if [[ $1 == quorum && $2 != members ]]; then
     jvm_options controller "$data/logs/quorum"
+    CLIENT_PATH=$CLASS_PATH
   else
     client_options
     record_missing_archives
     JVM_OPTIONS=("${CLIENT_OPTIONS[@]}" -XX:MaxRAMPercentage=60)
   fi
   [[ $dry_run == no ]] || printf '%s ' "TIDEMARK_RESOLVED=\$($(hint resolve))"
-  TIDEMARK_RESOLVED=$(resolve) java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain "$@"
+  TIDEMARK_RESOLVED=$(resolve) java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLIENT_PATH" io.tidemark.tool.cli.CliMain "$@"
 }
 
 # Like in_java, but Java takes the place of this script, and so gets its signals.

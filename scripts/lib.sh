@@ -237,8 +237,14 @@ quick_start_options() {
   ! huge_pages_on_request || QUICK_START+=(-XX:+UseTransparentHugePages)
 }
 
-# Sets CLIENT_OPTIONS for the commands of io.tidemark.tool.cli, which report failures themselves and have no log.
+# Sets CLIENT_OPTIONS and CLIENT_PATH for the commands of io.tidemark.tool.cli, which report failures themselves and have no log.
 client_options() {
+  # No archive can hold picocli's classes, so Java would open all the jars that come before its own.
+  local picocli=("$ROOT"/{,broker-node/target/}lib/picocli-*.jar) jar
+  CLIENT_PATH=$CLASS_PATH
+  for jar in "${picocli[@]}"; do
+    [[ -z ${CLASS_ARCHIVES:-} || ! -e $jar ]] || CLIENT_PATH=$jar:$CLASS_PATH
+  done
   archive_options cli
   quick_start_options
   CLIENT_OPTIONS=(-XX:+UseSerialGC "${QUICK_START[@]}" -XX:-UsePerfData "${ARCHIVE_OPTIONS[@]}"
@@ -284,7 +290,7 @@ run_java() {
   # shellcheck disable=SC2031
   [[ ! $(locale charmap 2>&1) =~ ANSI|ASCII|locale: ]] || export LC_ALL=C.UTF-8
   exec "$JAVA" "${CLIENT_OPTIONS[@]}" "${KAFKA_PROPERTIES[@]}" "-Dtidemark.terminals=$terminals" \
-    -cp "$CLASS_PATH${CLASSPATH:+:$CLASSPATH}" "$@"
+    -cp "$CLIENT_PATH${CLASSPATH:+:$CLASSPATH}" "$@"
 }
 
 # The options that Kafka's variables ask for; kafka-variables.sh fills it. Those of Tidemark's variables follow and win.

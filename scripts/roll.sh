@@ -24,7 +24,7 @@ hold_cluster() {
   require_java
   require_class_path
   client_options
-  coproc HOLD { exec "$JAVA" -Xmx32m "${CLIENT_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain hold "${HOLD_OPTIONS[@]}"; }
+  coproc HOLD { exec "$JAVA" -Xmx32m "${CLIENT_OPTIONS[@]}" -cp "$CLIENT_PATH" io.tidemark.tool.cli.CliMain hold "${HOLD_OPTIONS[@]}"; }
   HOLDING=yes
   is_held || exit 1
 }

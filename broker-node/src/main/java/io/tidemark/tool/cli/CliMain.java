@@ -62,6 +62,7 @@ public final class CliMain implements Terminal.Owner {
     public static void main(String[] arguments) throws InterruptedException {
         ProcessStart.begin();
         if (arguments.length > 0) {
+            Preloading.beginFor(arguments[0]);
             ScriptCommands.run(arguments).ifPresent(System::exit);
         }
 
