@@ -24,14 +24,16 @@ final class MeterRates {
         return 1 - Math.exp(-TICK_S / 60.0 / minutes);
     }
 
-    /** Updates the rates with the count {@link #TICK_S} seconds after the last tick. */
-    synchronized void tick(long count) {
-        double rate = (count - lastCount) / (double) TICK_S;
-        for (int i = 0; i < rates.length; i++) {
-            rates[i] = ticks == 0 ? rate : rates[i] + WEIGHTS[i] * (rate - rates[i]);
+    /** Updates the rates with the count after so many more ticks, over which its increase is spread evenly. */
+    synchronized void tick(long count, int passed) {
+        double rate = (count - lastCount) / (double) (passed * TICK_S);
+        for (int left = passed; left > 0; left--) {
+            for (int i = 0; i < rates.length; i++) {
+                rates[i] = ticks == 0 ? rate : rates[i] + WEIGHTS[i] * (rate - rates[i]);
+            }
+            ticks++;
         }
         lastCount = count;
-        ticks++;
     }
 
     synchronized double oneMinute() {

@@ -30,16 +30,17 @@ final class MetricBean extends ReadOnlyBean {
         this.info = infoOf(first);
     }
 
-    void tick(Metric metric) {
+    void tick(Metric metric, int passed) {
         if (rates != null) {
-            rates.tick(metric.value().longValue());
+            rates.tick(metric.value().longValue(), passed);
         }
     }
 
     @Override
     public Object getAttribute(String attribute) throws AttributeNotFoundException {
+        // Also for a rate, because the ticks must learn that there is a reader.
+        Metric now = current.get();
         if (rates == null) {
-            Metric now = current.get();
             Map<String, Number> values = now.distribution() == null
                     ? Map.of("Value", now.value())
                     : now.distribution().attributes();
@@ -49,7 +50,7 @@ final class MetricBean extends ReadOnlyBean {
             return values.get(attribute);
         }
         return switch (attribute) {
-            case "Count" -> current.get().value();
+            case "Count" -> now.value();
             case "MeanRate" -> rates.mean();
             case "OneMinuteRate" -> rates.oneMinute();
             case "FiveMinuteRate" -> rates.fiveMinutes();

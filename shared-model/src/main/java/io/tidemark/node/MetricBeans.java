@@ -32,6 +32,12 @@ final class MetricBeans implements AutoCloseable {
     /** Beyond this many, the MBeans of single partitions wait for a possible reader: they double the heap of a partition. */
     static final int MOST_UNWATCHED = 20_000;
 
+    /** Beyond this many other MBeans, their update is the largest cost of an idle broker. */
+    static final int MOST_ALWAYS_FRESH = 5_000;
+
+    /** While nobody can read so many MBeans, only one in so many ticks updates them. */
+    static final int UNWATCHED_TICKS = 12;
+
     /** The most MBeans of single topics and partitions. Each takes almost 1 KB, and a small heap needs its room for the logs. */
     private static final long MOST_OF_TOPICS = Math.max(5_000, 400 * (ClientLimit.heapMegabytes() - 200));
 
@@ -95,6 +101,7 @@ final class MetricBeans implements AutoCloseable {
 
     private Reading last = new Reading(NO_VERSION, false);
     private long readAtNs;
+    private int ticksSinceUpdate;
     private boolean closed;
     /** True once an MBean was read, or a tool has had access. */
     private boolean watched;
@@ -115,9 +122,15 @@ final class MetricBeans implements AutoCloseable {
         if (closed) {
             return;
         }
-        if (dormant && JmxAccess.exists()) {
+        boolean many = beans.size() > MOST_ALWAYS_FRESH;
+        if (!watched && (dormant || many) && JmxAccess.exists()) {
             watch();
         }
+        if (++ticksSinceUpdate < UNWATCHED_TICKS && many && !watched) {
+            return;
+        }
+        int passed = ticksSinceUpdate;
+        ticksSinceUpdate = 0;
         read(partitionsVersion, false);
         partitionsVersion = last.version;
         attributes();
@@ -129,7 +142,7 @@ final class MetricBeans implements AutoCloseable {
             if (known == null) {
                 register(metric);
             } else {
-                known.bean.tick(metric);
+                known.bean.tick(metric, passed);
             }
         }
         unregisterGone(beans);

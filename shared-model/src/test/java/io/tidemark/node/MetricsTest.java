@@ -128,10 +128,10 @@ class MetricsTest {
     @Test
     void ratesDecayWhenNothingHappens() {
         MeterRates rates = new MeterRates(0);
-        rates.tick(300);
+        rates.tick(300, 1);
         assertThat(rates.oneMinute()).isCloseTo(60.0, within(1e-9));
         for (int i = 0; i < 12; i++) {
-            rates.tick(300);
+            rates.tick(300, 1);
         }
         // After a minute without events, the rate is e^-1 of its value.
         assertThat(rates.oneMinute()).isCloseTo(60.0 / Math.E, within(0.01));
@@ -210,6 +210,36 @@ class MetricsTest {
             assertThat(server.getMBeanInfo(time.objectName()).getAttributes()).hasSize(11);
             assertThat(server.getAttribute(time.objectName(), "Count")).isEqualTo(12L);
             assertThat(server.getAttribute(time.objectName(), "99thPercentile")).isEqualTo(8.0);
+        }
+    }
+
+    @Test
+    void veryManyMBeansAreUpdatedSeldomUntilAnyIsReadAndKeepTheirRates() throws Exception {
+        MetricName counted = MetricName.of("g", "t", "counted");
+        long[] seconds = {0};
+        int[] readings = {0};
+        Metrics metrics = new Metrics();
+        metrics.add(sink -> {
+            readings[0]++;
+            sink.count(counted, 7 * seconds[0]);
+            for (int topic = 0; topic < MetricBeans.MOST_ALWAYS_FRESH; topic++) {
+                sink.gauge(MetricName.of("g", "t", "n").with("number", topic), 0);
+            }
+        });
+        MBeanServer server = MBeanServerFactory.newMBeanServer();
+        try (MetricBeans beans = new MetricBeans(server, metrics, true)) {
+            for (int tick = 0; tick <= MetricBeans.UNWATCHED_TICKS; tick++) {
+                beans.tick();
+                seconds[0] += MeterRates.TICK_S;
+            }
+            assertThat(readings[0]).isEqualTo(2);
+
+            assertThat(server.getAttribute(counted.objectName(), "OneMinuteRate"))
+                    .isEqualTo(7.0);
+            int before = readings[0];
+            beans.tick();
+            assertThat(readings[0]).isEqualTo(before + 1);
+            assertThat(server.getAttribute(counted.objectName(), "MeanRate")).isEqualTo(7.0);
         }
     }
 
