@@ -25,8 +25,8 @@ import java.util.random.RandomGenerator;
  * are too old for it, from the log on disk; a reader that is too far behind gets the whole image. All state is confined
  * to one thread of this class, so that neither the applying thread nor a network thread ever waits for a reader.
  *
- * <p>A poll without new entries is parked. It is answered at once when an urgent entry is applied (leadership, ISR or
- * fencing changed). For other entries it is answered after at most {@value #LINGER_MS} ms, so that a burst costs each
+ * <p>A poll without new entries is parked. It is answered at once when an urgent entry is applied (see
+ * {@link Urgency}). For other entries it is answered after at most {@value #LINGER_MS} ms, so that a burst costs each
  * reader one answer. When its wait time has passed, it is answered without entries.
  */
 final class RecordFeed implements AutoCloseable {

@@ -3,7 +3,7 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 
-/** Tells which entries readers must receive at once: changes of leadership, ISR and fencing, since clients wait for them. */
+/** Tells which entries readers must receive at once: new topics, and changes of leadership, ISR and fencing, since clients wait for them. */
 final class Urgency {
     private Urgency() {}
 
@@ -12,7 +12,8 @@ final class Urgency {
     }
 
     private static boolean isUrgent(MetadataRecord record) {
-        return record instanceof MetadataRecord.BrokerFenced
+        return record instanceof MetadataRecord.TopicCreated
+                || record instanceof MetadataRecord.BrokerFenced
                 || record instanceof MetadataRecord.BrokerUnfenced
                 || record instanceof MetadataRecord.TopicHidden
                 || record instanceof MetadataRecord.TopicRestored
