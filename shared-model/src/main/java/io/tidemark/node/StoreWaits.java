@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
@@ -19,6 +20,8 @@ public final class StoreWaits {
     }
 
     public static boolean areAskedFor(FetchRequestData request) {
-        return request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
+        // Each fetch of a consumer comes here, and hardly any has a tagged field.
+        List<RawTaggedField> fields = request.unknownTaggedFields();
+        return !fields.isEmpty() && fields.stream().anyMatch(field -> field.tag() == TAG);
     }
 }
