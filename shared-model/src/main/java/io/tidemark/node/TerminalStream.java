@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * The output of a command on a terminal. It escapes control and direction characters in the way of JSON, so that a name or
  * a record can neither steer the terminal nor reorder its line. Line ends, tabs and the colours of the commands pass, and so
- * do bytes that are written as bytes.
+ * do bytes that are written as bytes. Nothing waits in a buffer, so a person sees the first rows of long work at once.
  */
 public final class TerminalStream extends PrintStream {
     private static final Pattern HIDDEN = Pattern.compile(
@@ -17,7 +17,7 @@ public final class TerminalStream extends PrintStream {
             "(?![\\n\\t]|\\e\\[(?:[0-2]|3[12])m|\\r?\\e\\[K)[\\p{Cc}\\x{61c}\\x{200e}\\x{200f}\\x{2028}-\\x{202e}\\x{2066}-\\x{2069}]");
 
     private TerminalStream(OutputStream out) {
-        super(out, false, StandardCharsets.UTF_8);
+        super(out, true, StandardCharsets.UTF_8);
     }
 
     /** A file or a pipe receives the text as it is. */

@@ -3,6 +3,7 @@ package io.tidemark.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,5 +31,15 @@ class TerminalStreamTest {
     void coloursAndProgressPass() {
         String own = "\r\033[K\033[31mred\033[0m\t😀";
         assertThat(printed(own, true)).isEqualTo(printed(own, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyATerminalGetsEachLineAtOnce(boolean terminal) {
+        ByteArrayOutputStream shown = new ByteArrayOutputStream();
+
+        TerminalStream.of(new BufferedOutputStream(shown), terminal).println("first row");
+
+        assertThat(shown.size() > 0).isEqualTo(terminal);
     }
 }

@@ -41,7 +41,9 @@ final class ScriptCommands {
             case "console" -> OptionalInt.of(ConsoleAddress.run(asked(), List.of(rest)));
             case "stand-in" -> OptionalInt.of(StandIn.run(rest));
             case "node-file" -> OptionalInt.of(NodeFileTool.run(rest));
-            case "log" -> buffered(out -> LogTool.run(ResolvedCluster.ofProcess(), out, System.err, rest));
+            case "log" ->
+                buffered(out -> LogTool.run(
+                        ResolvedCluster.ofProcess(), out, TerminalStream.of(System.err, isTerminal(2)), rest));
             case "metadata" ->
                 buffered(out -> MetadataTool.run(
                         ResolvedCluster.ofProcess(), out, System.err, isTerminal(1), isTerminal(2), rest));

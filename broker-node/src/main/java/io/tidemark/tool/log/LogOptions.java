@@ -6,7 +6,11 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.PartitionFiles;
 import io.tidemark.model.codec.Json;
 import io.tidemark.node.DirectoryIdentity;
+import io.tidemark.node.TerminalStream;
+import io.tidemark.tool.cli.common.Progress;
+import io.tidemark.tool.cli.common.Terminal;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -46,6 +52,7 @@ final class LogOptions {
 
     private boolean failed;
     private boolean diskMissing;
+    private Executor aboveProgress = Runnable::run;
 
     /** Reads some replicas, and prints nothing, because it may run again. */
     interface Reading<T> {
@@ -146,7 +153,18 @@ final class LogOptions {
     }
 
     void note(String line) {
-        command.commandLine().getErr().println(line);
+        aboveProgress.execute(() -> command.commandLine().getErr().println(line));
+    }
+
+    /** Shows this text on a terminal until the result is closed. Notes and rows appear above it. */
+    Progress progress(Supplier<String> state) {
+        PrintStream err = main().err();
+        Progress progress = new Progress(
+                new Terminal(InputStream.nullInputStream(), out(), err, Map.of(), false, err instanceof TerminalStream),
+                true,
+                state);
+        aboveProgress = progress::above;
+        return progress;
     }
 
     /** True if a directory or a log could not be read. */
@@ -189,14 +207,18 @@ final class LogOptions {
 
     /** Prints the row as a line of JSON. */
     void row(Map<String, Object> row) {
-        out().println(Json.of(row));
+        line(Json.of(row));
+    }
+
+    private void line(String text) {
+        aboveProgress.execute(() -> out().println(text));
     }
 
     /** Reports damage. */
     void finding(ReplicaFiles replica, PartitionFiles.Damage damage) {
         if (!json) {
-            out().println("damage: " + replica + ": " + damage.offsets() + " cannot be read, " + damage.segment()
-                    + " position " + damage.from() + " to " + damage.to());
+            line("damage: " + replica + ": " + damage.offsets() + " cannot be read, " + damage.segment() + " position "
+                    + damage.from() + " to " + damage.to());
             return;
         }
         Map<String, Object> row = new LinkedHashMap<>();

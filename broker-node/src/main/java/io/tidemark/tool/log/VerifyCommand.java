@@ -1,12 +1,14 @@
 package io.tidemark.tool.log;
 
 import io.tidemark.broker.storage.log.PartitionFiles.Damage;
+import io.tidemark.tool.cli.common.Progress;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -28,17 +30,21 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         int damaged = 0;
-        int verified = 0;
-        for (ReplicaFiles replica : options.selected()) {
-            Optional<List<Damage>> damage =
-                    options.read(List.of(replica), 1, one -> replica.files().damage());
-            replica.close();
-            if (damage.isPresent()) {
-                damage.get().forEach(found -> options.finding(replica, found));
-                damaged += damage.get().isEmpty() ? 0 : 1;
-                verified++;
+        AtomicInteger read = new AtomicInteger();
+        List<ReplicaFiles> replicas = options.selected();
+        try (Progress progress = options.progress(() -> read + " of " + replicas.size() + " logs verified")) {
+            for (ReplicaFiles replica : replicas) {
+                Optional<List<Damage>> damage =
+                        options.read(List.of(replica), 1, one -> replica.files().damage());
+                replica.close();
+                if (damage.isPresent()) {
+                    damage.get().forEach(found -> options.finding(replica, found));
+                    damaged += damage.get().isEmpty() ? 0 : 1;
+                    read.incrementAndGet();
+                }
             }
         }
+        int verified = read.get();
         int journals = options.damagedJournals();
         if (options.json()) {
             Map<String, Object> row = new LinkedHashMap<>();

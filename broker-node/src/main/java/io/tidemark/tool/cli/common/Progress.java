@@ -50,11 +50,16 @@ public final class Progress implements AutoCloseable {
     }
 
     /** Prints a line that stays, above the progress line. */
-    public synchronized void note(String line) {
+    public void note(String line) {
+        above(() -> terminal.note(line));
+    }
+
+    /** Erases the progress line, and runs code that prints whole lines. */
+    public synchronized void above(Runnable printing) {
         if (shown) {
             terminal.err().print(ERASE);
         }
-        terminal.note(line);
+        printing.run();
     }
 
     private synchronized void show(String line) {
