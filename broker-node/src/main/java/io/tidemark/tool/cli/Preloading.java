@@ -15,7 +15,17 @@ final class Preloading {
     static void beginFor(String command) {
         switch (command) {
             case "status", "metadata", "quorum" -> begin(SnapshotP::getDescriptor);
-            case "topic", "group", "produce", "consume", "balance", "latency", "disk", "loss" -> begin(ApiKeys::values);
+            case "topic",
+                    "group",
+                    "produce",
+                    "consume",
+                    "balance",
+                    "latency",
+                    "disk",
+                    "loss",
+                    "backup",
+                    "mirror",
+                    "tier" -> begin(ApiKeys::values);
             default -> {}
         }
     }

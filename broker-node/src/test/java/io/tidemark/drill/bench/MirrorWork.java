@@ -133,7 +133,7 @@ record MirrorWork(String bootstrap, Servers servers, List<String> script, Path d
                 Map.of("bootstrap.servers", copy), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(List.of(PROBE));
             consumer.seek(PROBE, 0);
-            Future<?> probes = threads.submit(() -> new Latency(bootstrap).run(PROBE.topic(), warmUp, seconds));
+            Future<double[]> probes = threads.submit(() -> new Latency(bootstrap).run(PROBE.topic(), warmUp, seconds));
             Future<Double> load = threads.submit(() -> load(megabytesPerSecond, probes));
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUp + seconds + 60L);
             while (consumer.position(PROBE) < 1000L * (warmUp + seconds)) {
@@ -146,6 +146,7 @@ record MirrorWork(String bootstrap, Servers servers, List<String> script, Path d
             figures.add(
                     Figure.MIRROR_DELAY,
                     Latency.percentile(Latency.sorted(delays.build().toArray(), 1000 * warmUp), 99));
+            figures.add(Figure.MIRROR_SOURCE_DELAY, Latency.percentile(Answers.within(LIMIT_S, probes), 99));
             figures.add(Figure.MIRROR_LOAD, Answers.within(LIMIT_S, load));
         } finally {
             threads.shutdownNow();
