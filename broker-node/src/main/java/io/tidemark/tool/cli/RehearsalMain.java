@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine;
 
 /**
  * Runs the usual commands against a scratch node: {@code RehearsalMain HOST:PORT [HOME]}. With this run,
@@ -55,7 +56,10 @@ public final class RehearsalMain {
                 new String[] {"metadata", "--dir", home + "/node", "why"},
                 new String[] {"metadata", "--dir", home + "/node", "show"},
                 new String[] {"log", "--dir", home + "/node", "inspect"})) {
-            status |= ScriptCommands.run(command).orElseThrow();
+            // The classes are loaded also if the scratch node has a problem to report, such as a full disk.
+            if (ScriptCommands.run(command).orElseThrow() == CommandLine.ExitCode.USAGE) {
+                status = CommandLine.ExitCode.USAGE;
+            }
         }
         return status;
     }

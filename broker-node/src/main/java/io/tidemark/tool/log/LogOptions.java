@@ -6,11 +6,9 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.PartitionFiles;
 import io.tidemark.model.codec.Json;
 import io.tidemark.node.DirectoryIdentity;
+import io.tidemark.node.ProgressLine;
 import io.tidemark.node.TerminalStream;
-import io.tidemark.tool.cli.common.Progress;
-import io.tidemark.tool.cli.common.Terminal;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -157,12 +155,9 @@ final class LogOptions {
     }
 
     /** Shows this text on a terminal until the result is closed. Notes and rows appear above it. */
-    Progress progress(Supplier<String> state) {
+    ProgressLine progress(Supplier<String> state) {
         PrintStream err = main().err();
-        Progress progress = new Progress(
-                new Terminal(InputStream.nullInputStream(), out(), err, Map.of(), false, err instanceof TerminalStream),
-                true,
-                state);
+        ProgressLine progress = new ProgressLine(err, err instanceof TerminalStream, state);
         aboveProgress = progress::above;
         return progress;
     }

@@ -1,7 +1,7 @@
 package io.tidemark.tool.log;
 
 import io.tidemark.broker.storage.log.PartitionFiles.Damage;
-import io.tidemark.tool.cli.common.Progress;
+import io.tidemark.node.ProgressLine;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ final class VerifyCommand implements Callable<Integer> {
         int damaged = 0;
         AtomicInteger read = new AtomicInteger();
         List<ReplicaFiles> replicas = options.selected();
-        try (Progress progress = options.progress(() -> read + " of " + replicas.size() + " logs verified")) {
+        try (ProgressLine progress = options.progress(() -> read + " of " + replicas.size() + " logs verified")) {
             for (ReplicaFiles replica : replicas) {
                 Optional<List<Damage>> damage =
                         options.read(List.of(replica), 1, one -> replica.files().damage());

@@ -9,10 +9,12 @@ import io.tidemark.broker.storage.log.LogName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a tool reads a checkpoint once for all logs, and yet sees what a running broker stores. */
+@Tag("machine")
 class StoredOffsetsTest {
     private int reads;
 
