@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keeps the rows of {@link InterfacesMain} complete, and tests how its report judges them. */
+@Tag("cluster")
 class InterfacesTest {
     /** Returns the commands or routes that the rows of these kinds name. */
     private static List<String> named(Kind... kinds) throws IOException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a tool reads a checkpoint once for all logs, and yet sees what a running broker stores. */
-@Tag("machine")
+@Tag("core")
 class StoredOffsetsTest {
     private int reads;
 

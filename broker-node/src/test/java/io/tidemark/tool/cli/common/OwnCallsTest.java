@@ -7,9 +7,11 @@ import com.google.common.base.Splitter;
 import java.net.URLDecoder;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how many groups are packed into the names of few resources. */
+@Tag("core")
 class OwnCallsTest {
     private static List<String> groupsIn(List<String> resources) {
         return resources.stream()
