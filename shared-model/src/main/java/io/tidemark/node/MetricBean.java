@@ -19,13 +19,18 @@ final class MetricBean extends ReadOnlyBean {
             attribute("RateUnit", TimeUnit.class));
 
     private final Supplier<Metric> current;
+    private final Runnable onRead;
     private final MBeanInfo info;
     /** Null unless the metric is a meter. */
     private final MeterRates rates;
 
-    /** @param current returns the current value, or the last known one if the metric no longer exists */
-    MetricBean(Metric first, Supplier<Metric> current) {
+    /**
+     * @param current returns the current value, or the last known one if the metric no longer exists
+     * @param onRead runs at each reading, also that of a rate, which needs no current value
+     */
+    MetricBean(Metric first, Supplier<Metric> current, Runnable onRead) {
         this.current = current;
+        this.onRead = onRead;
         this.rates = first.counts() ? new MeterRates(first.value().longValue()) : null;
         this.info = infoOf(first);
     }
@@ -38,9 +43,9 @@ final class MetricBean extends ReadOnlyBean {
 
     @Override
     public Object getAttribute(String attribute) throws AttributeNotFoundException {
-        // Also for a rate, because the ticks must learn that there is a reader.
-        Metric now = current.get();
+        onRead.run();
         if (rates == null) {
+            Metric now = current.get();
             Map<String, Number> values = now.distribution() == null
                     ? Map.of("Value", now.value())
                     : now.distribution().attributes();
@@ -50,7 +55,7 @@ final class MetricBean extends ReadOnlyBean {
             return values.get(attribute);
         }
         return switch (attribute) {
-            case "Count" -> now.value();
+            case "Count" -> current.get().value();
             case "MeanRate" -> rates.mean();
             case "OneMinuteRate" -> rates.oneMinute();
             case "FiveMinuteRate" -> rates.fiveMinutes();

@@ -204,7 +204,7 @@ final class MetricBeans implements AutoCloseable {
         readAtNs = System.nanoTime();
     }
 
-    private void watch() {
+    private synchronized void watch() {
         if (dormant) {
             partitionsVersion = NO_VERSION;
         }
@@ -228,7 +228,7 @@ final class MetricBeans implements AutoCloseable {
             }
             return;
         }
-        MetricBean bean = new MetricBean(metric, () -> current(metric));
+        MetricBean bean = new MetricBean(metric, () -> current(metric), this::watch);
         ObjectName name = metric.name().objectName();
         if (register(name, bean)) {
             beansLike(metric.name()).put(metric.name(), new Bean(name, bean));

@@ -236,9 +236,9 @@ class MetricsTest {
 
             assertThat(server.getAttribute(counted.objectName(), "OneMinuteRate"))
                     .isEqualTo(7.0);
-            int before = readings[0];
+            assertThat(readings[0]).as("a rate needs no reading").isEqualTo(2);
             beans.tick();
-            assertThat(readings[0]).isEqualTo(before + 1);
+            assertThat(readings[0]).isEqualTo(3);
             assertThat(server.getAttribute(counted.objectName(), "MeanRate")).isEqualTo(7.0);
         }
     }
