@@ -67,9 +67,22 @@ public record OwnCalls(Cluster cluster) {
             if (some.isEmpty()) {
                 break;
             }
-            rows.addAll(List.of(some.get()));
+            for (PartitionPace row : some.get()) {
+                rows.add(withGroup(row, groups));
+            }
         }
         return rows;
+    }
+
+    /** During an upgrade, a broker of 0.5 may answer. It does so for the first group alone, and does not name it. */
+    static PartitionPace withGroup(PartitionPace row, List<String> asked) throws IOException {
+        if (row.group() != null) {
+            return row;
+        } else if (asked.size() > 1) {
+            throw new IOException("a broker of 0.5 says that for one group at a time; name a single group");
+        }
+        return new PartitionPace(
+                asked.getFirst(), row.topic(), row.partition(), row.pace(), row.transactionalId(), row.stableOffset());
     }
 
     /** Each name has as many groups as fit into a string of the protocol. The longest group ids fit into none. */

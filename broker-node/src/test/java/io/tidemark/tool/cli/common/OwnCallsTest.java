@@ -2,15 +2,18 @@ package io.tidemark.tool.cli.common;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.common.base.Splitter;
+import io.tidemark.model.metadata.OwnResource.PartitionPace;
+import java.io.IOException;
 import java.net.URLDecoder;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests how many groups are packed into the names of few resources. */
+/** Tests how many groups are packed into the names of few resources, and found again in the answers. */
 @Tag("core")
 class OwnCallsTest {
     private static List<String> groupsIn(List<String> resources) {
@@ -30,6 +33,18 @@ class OwnCallsTest {
 
         assertThat(groupsIn(resources)).isEqualTo(groups);
         assertThat(resources).hasSizeLessThan(20).allMatch(name -> name.length() <= Short.MAX_VALUE);
+    }
+
+    @Test
+    void answerOfAnOlderBrokerCountsForASingleGroupAndIsRefusedForSeveral() throws IOException {
+        PartitionPace unnamed = new PartitionPace(null, "t", 1, null, "tx", 7);
+        PartitionPace named = new PartitionPace("a", "t", 1, null, "tx", 7);
+
+        assertThat(OwnCalls.withGroup(unnamed, List.of("a"))).isEqualTo(named);
+        assertThat(OwnCalls.withGroup(named, List.of("b", "a"))).isEqualTo(named);
+        assertThatIOException()
+                .isThrownBy(() -> OwnCalls.withGroup(unnamed, List.of("a", "b")))
+                .withMessageContaining("name a single group");
     }
 
     @Test
