@@ -330,7 +330,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The drills' files and reports. -->
+    <!-- The files of drills and of 'tidemark apply', and the drills' reports. -->
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>

@@ -87,6 +87,8 @@
 #                     its clients; adds rights to an existing user. Options can be repeated; 'shop*' is a prefix. Q is
 #                     like producer_byte_rate=1000000. --admin allows everything. --renew replaces the password or the
 #                     certificate
+#   user files NAME... [--cert]  writes the files for these users' clients anew, from the passwords in their folders or
+#                     with a certificate (--cert). It changes nothing in the cluster; 'tidemark apply' uses it
 #   user remove NAME  removes a user's password, ACLs, quotas and files
 #   user list [--json]  shows all users with their rights and quotas
 #   console [N] [--port PORT] [--no-tunnel]  prints the address of the web console, of broker N or of the first one that

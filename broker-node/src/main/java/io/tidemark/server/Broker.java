@@ -10,6 +10,7 @@ import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.disks.drive.HangingLoops;
+import io.tidemark.broker.health.rights.UseSurvey;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.LoopThreads;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -150,6 +151,8 @@ public final class Broker {
         parts.add(new AdminWiring(broker, threads, quorum.link(), policed, loops, coordinators, disks));
         parts.add(new HoldWiring(broker, partitions, coordinators.groups(), network, upkeep));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
+        parts.add(new ApplyWiring(
+                broker, access, new UseSurvey(network.relay("rights", partitions), threads.blocking())));
         parts.add(new RackWiring(broker, loops.distances()));
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
         MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));

@@ -306,6 +306,7 @@ class ArchitectureTest {
         uses("health.tier", with(PARTITIONS, "core.tier", "partition.remote", "net.relay"))
                 .check(brokerClasses);
         uses("latency", "storage.log").check(brokerClasses);
+        uses("health.rights", "net.relay", "security.access").check(brokerClasses);
         uses("health.latency", "latency", "api", "net.relay", "security.access").check(brokerClasses);
         uses("health.hold", with(PARTITIONS, "net.relay", "coordinator.group", "coordinator.state"))
                 .check(brokerClasses);
@@ -457,6 +458,14 @@ class ArchitectureTest {
                 .allSatisfy(
                         subject -> usesBelow(TOOL + "cli.", subject, "common").check(brokerClasses));
         onlyIn(TOOL + "cli", TOOL + "cli").check(brokerClasses);
+    }
+
+    @Test
+    void plannerOfApplyIsPure() {
+        Predicate<String> pure = in(TOOL + "apply").and(not(matching(".*\\.(DefinitionFiles|Passwords|Documents)")));
+        noUse(pure, in("java.io", "java.net", "java.nio.file..", "org.apache.kafka.clients.."))
+                .check(brokerClasses);
+        nothingImpureOfTheBasics(TOOL + "apply").check(brokerClasses);
     }
 
     @Test

@@ -1,11 +1,28 @@
 package io.tidemark.node;
 
 import io.tidemark.model.metadata.Acl;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
-/** Converts the ACLs that Kafka's admin client returns to those of the metadata, which uses no class of Kafka. */
+/** Converts between the ACLs of Kafka's admin client and those of the metadata, which uses no class of Kafka. */
 public final class KafkaAcls {
     private KafkaAcls() {}
+
+    public static AclBinding binding(Acl acl) {
+        return new AclBinding(
+                new ResourcePattern(
+                        ResourceType.fromCode(acl.resourceType()), acl.name(), PatternType.fromCode(acl.patternType())),
+                new AccessControlEntry(
+                        acl.principal(),
+                        acl.host(),
+                        AclOperation.fromCode(acl.operation()),
+                        AclPermissionType.fromCode(acl.permission())));
+    }
 
     public static Acl of(AclBinding acl) {
         return new Acl(

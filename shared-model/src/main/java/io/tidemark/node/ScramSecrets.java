@@ -1,16 +1,19 @@
 package io.tidemark.node;
 
+import com.google.common.hash.Hashing;
 import io.tidemark.model.metadata.MetadataRecord.UserScramCredentialSet;
 import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
 import io.tidemark.model.metadata.Secret;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.HexFormat;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /** Derives the keys of SCRAM credentials with Kafka's {@link ScramFormatter} (U2.5), and draws random secrets. */
 public final class ScramSecrets {
+    private static final int PASSWORD_BYTES = 24;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private ScramSecrets() {}
@@ -20,6 +23,13 @@ public final class ScramSecrets {
         byte[] bytes = new byte[Secret.RANDOM_BYTES];
         RANDOM.nextBytes(bytes);
         return new Secret(bytes);
+    }
+
+    /** Returns a new password or token, which needs no quoting in any file. */
+    public static String newPassword() {
+        byte[] bytes = new byte[PASSWORD_BYTES];
+        RANDOM.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
     }
 
     /** Returns empty keys, which the controllers refuse, for an unknown mechanism or an empty salted password. */
@@ -48,6 +58,11 @@ public final class ScramSecrets {
         } catch (GeneralSecurityException e) {
             throw unavailable(user, e);
         }
+    }
+
+    /** Returns a text that is equal only for the same password with the same salt. Nobody can log in with it. */
+    public static String fingerprint(ScramKeys keys) {
+        return Hashing.sha256().hashBytes(keys.storedKey()).toString();
     }
 
     /** Returns a credential for SCRAM-SHA-512, with a new salt. */

@@ -17,6 +17,11 @@ public final class UserNames {
         return RESERVED.matcher(name).matches();
     }
 
+    /** True if the name can be that of a folder with client files, and needs no quoting in them. */
+    public static boolean fitsFiles(String name) {
+        return name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+    }
+
     /** Says why a new user cannot have this name; empty if it can. */
     public static Optional<String> flaw(String name) {
         if (isReserved(name)) {

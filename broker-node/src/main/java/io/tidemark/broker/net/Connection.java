@@ -140,6 +140,9 @@ final class Connection extends ChannelDuplexHandler implements Guarded {
     private void ended() {
         closed = true;
         whenDisconnected.run();
+        if (decisions != null) {
+            decisions.close();
+        }
         if (!delivering) {
             reader.close();
         }
@@ -462,7 +465,10 @@ final class Connection extends ChannelDuplexHandler implements Guarded {
     /** Creates them at the first call: a broker without an authorizer needs none. */
     Decisions decisions() {
         if (decisions == null) {
-            decisions = new Decisions();
+            decisions = Decisions.ofConnection();
+            if (closed) {
+                decisions.close();
+            }
         }
         return decisions;
     }

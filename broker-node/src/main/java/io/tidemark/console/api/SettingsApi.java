@@ -1,6 +1,7 @@
 package io.tidemark.console.api;
 
 import com.google.common.base.Strings;
+import io.tidemark.common.defaults.RecordLoss;
 import io.tidemark.config.TopicKeys;
 import io.tidemark.console.cluster.KafkaCalls;
 import io.tidemark.console.cluster.User;

@@ -9,6 +9,7 @@ import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.ClientImpact;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Ownership;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.model.metadata.Tiering;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.resource.ResourceType;
 record TopicApi(Sources sources) {
     /**
      * @param bytes of one replica of each partition; null if a leader has not reported
+     * @param owner whose files define the topic; null for none
      * @param remoteBytes in the store of the cold tier; null unless the topic is tiered
      */
     record Row(
@@ -40,7 +42,8 @@ record TopicApi(Sources sources) {
             Placement.Counts partitions,
             Long bytes,
             Long remoteBytes,
-            TrafficMeter.Traffic traffic) {}
+            TrafficMeter.Traffic traffic,
+            String owner) {}
 
     record Detail(Row topic, boolean mayWrite, boolean mayDelete, boolean mayConfigure, boolean mayGrow) {}
 
@@ -103,7 +106,8 @@ record TopicApi(Sources sources) {
                                         image.tier().pointer(state.id()).sizeBytes())
                                 .sum()
                         : null,
-                traffic);
+                traffic,
+                Ownership.ownerOf(image, topic).orElse(null));
     }
 
     /** Partitions with a problem come first. */

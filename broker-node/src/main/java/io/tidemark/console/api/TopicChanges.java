@@ -2,6 +2,7 @@ package io.tidemark.console.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.common.defaults.RecordLoss;
 import io.tidemark.console.cluster.KafkaCalls;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;

@@ -1,6 +1,7 @@
 package io.tidemark.drill.plan;
 
 import com.google.common.collect.Maps;
+import io.tidemark.common.yaml.YamlNode;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.drill.plan.WorkloadPlan.ConsumerPlan;
 import io.tidemark.drill.plan.WorkloadPlan.ProcessorPlan;
@@ -16,7 +17,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reads a drill from YAML; docs/reference/drill-files.md describes the format. Throws PlanException with the line of the mistake. */
+/** Reads a drill from YAML; docs/reference/drill-files.md describes the format. Throws FileMistake with the line of the mistake. */
 public final class DrillReader {
     private static final int MOST_NODES = 9;
     private static final long MOST_DISTANCE_MS = 1_000;

@@ -1,5 +1,6 @@
 package io.tidemark.drill.plan;
 
+import io.tidemark.common.yaml.YamlNode;
 import java.util.Map;
 import java.util.Set;
 

@@ -1,5 +1,6 @@
 package io.tidemark.drill.plan;
 
+import io.tidemark.common.yaml.YamlNode;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ final class Standalone {
 
     private Standalone() {}
 
-    /** True if the cluster asks for that node. Throws PlanException if it also has fields that need an inventory. */
+    /** True if the cluster asks for that node. Throws FileMistake if it also has fields that need an inventory. */
     static boolean isAskedFor(YamlNode cluster) {
         YamlNode flag = cluster.fields().get("standalone");
         if (flag == null || !flag.flag()) {

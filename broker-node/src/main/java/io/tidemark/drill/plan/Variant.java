@@ -1,5 +1,6 @@
 package io.tidemark.drill.plan;
 
+import io.tidemark.common.yaml.YamlNode;
 import io.tidemark.config.SavedText;
 import java.io.IOException;
 import java.nio.file.Path;

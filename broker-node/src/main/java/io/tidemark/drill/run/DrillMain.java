@@ -1,11 +1,11 @@
 package io.tidemark.drill.run;
 
+import io.tidemark.common.yaml.FileMistake;
 import io.tidemark.config.SavedText;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
 import io.tidemark.drill.plan.Loops;
-import io.tidemark.drill.plan.PlanException;
 import io.tidemark.drill.plan.SoakPlan;
 import io.tidemark.drill.report.DrillOutcome;
 import io.tidemark.drill.report.HtmlReport;
@@ -120,7 +120,7 @@ public final class DrillMain implements Callable<Integer> {
                 return 0;
             }
             return run(files.get(0));
-        } catch (PlanException e) {
+        } catch (FileMistake e) {
             return wrongUsage(e.getMessage());
         } catch (DrillException | KafkaException e) {
             System.err.println("drill: not run: " + e.getMessage());
@@ -137,11 +137,11 @@ public final class DrillMain implements Callable<Integer> {
         try {
             return SavedText.read(file);
         } catch (SavedText.EncodingException e) {
-            throw new PlanException(file.toString(), 1, "the file is not text in UTF-8");
+            throw new FileMistake(file.toString(), 1, "the file is not text in UTF-8");
         } catch (FileSystemException e) {
             throw new DrillException(file + " cannot be read: " + e, e);
         } catch (IOException e) {
-            throw new PlanException(file.toString(), 1, e.getMessage());
+            throw new FileMistake(file.toString(), 1, e.getMessage());
         }
     }
 

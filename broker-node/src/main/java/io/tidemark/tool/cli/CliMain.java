@@ -6,6 +6,9 @@ import io.tidemark.node.Durations;
 import io.tidemark.node.Position;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.TerminalStream;
+import io.tidemark.tool.cli.apply.Apply;
+import io.tidemark.tool.cli.apply.Diff;
+import io.tidemark.tool.cli.apply.Export;
 import io.tidemark.tool.cli.backup.BackupCommands;
 import io.tidemark.tool.cli.balance.Balance;
 import io.tidemark.tool.cli.balance.Retire;
@@ -128,7 +131,8 @@ public final class CliMain implements Terminal.Owner {
                     if (!reason.equals(Failure.SILENT)) {
                         terminal.note("tidemark: " + reason);
                     }
-                    return failure instanceof Failure own ? own.status : 1;
+                    int least = command.getCommandSpec().exitCodeOnExecutionException();
+                    return failure instanceof Failure own ? Math.max(least, own.status) : least;
                 });
     }
 
@@ -136,6 +140,9 @@ public final class CliMain implements Terminal.Owner {
     private static Map<String, Class<?>> commands() {
         return Map.ofEntries(
                 Map.entry("topic", TopicCommands.class),
+                Map.entry("export", Export.class),
+                Map.entry("diff", Diff.class),
+                Map.entry("apply", Apply.class),
                 Map.entry("produce", Produce.class),
                 Map.entry("consume", Consume.class),
                 Map.entry("group", GroupCommands.class),

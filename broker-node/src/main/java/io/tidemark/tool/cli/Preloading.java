@@ -16,6 +16,9 @@ final class Preloading {
         switch (command) {
             case "status", "metadata", "quorum" -> begin(SnapshotP::getDescriptor);
             case "topic",
+                    "export",
+                    "diff",
+                    "apply",
                     "group",
                     "produce",
                     "consume",

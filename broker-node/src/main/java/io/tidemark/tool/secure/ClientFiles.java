@@ -89,7 +89,7 @@ record ClientFiles(String name, Path folder, List<ClusterNode> nodes) {
             settings.put(
                     "sasl.jaas.config",
                     "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + name
-                            + "\" password=\"" + password() + "\";");
+                            + "\" password=\"" + password().replaceAll("[\\\\\"]", "\\\\$0") + "\";");
         }
         return settings;
     }

@@ -8,11 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +35,6 @@ final class KeyFolder {
 
     /** A certificate is renewed this long before its end: a month before the nodes warn. */
     static final Duration DUE = Duration.ofDays(60);
-
-    private static final int PASSWORD_BYTES = 24;
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path directory;
     private final List<ClusterNode> nodes;
@@ -165,13 +160,6 @@ final class KeyFolder {
 
     private static String textOf(Path file) throws IOException {
         return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
-    }
-
-    /** Returns a new password or token, which needs no quoting in any file. */
-    static String newPassword() {
-        byte[] bytes = new byte[PASSWORD_BYTES];
-        RANDOM.nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
     }
 
     /** Returns the folders in {@code parent}, sorted; none if it does not exist. */

@@ -1,6 +1,7 @@
 package io.tidemark.tool.secure;
 
 import io.tidemark.node.ClusterCommand;
+import io.tidemark.node.ScramSecrets;
 import io.tidemark.tls.Issued;
 import io.tidemark.tls.NodeName;
 import java.io.IOException;
@@ -116,7 +117,7 @@ final class NodeKeys {
     /** Withdraws the health tokens of all nodes; {@link #provide} gives them the new one. */
     void replaceToken() {
         folders.stream().filter(this::hasToken).map(NodeKeys::tokenOf).toList().forEach(operators::withdraw);
-        token = KeyFolder.newPassword();
+        token = ScramSecrets.newPassword();
     }
 
     private static String tokenOf(NodeFolder folder) {
@@ -144,7 +145,7 @@ final class NodeKeys {
             folder.put(NodeFolder.OPERATORS, operators.text());
             folder.put(NodeFolder.TRUST, Pem.of(trustStore(trusted)));
             if (!hasToken(folder)) {
-                token = token().orElseGet(KeyFolder::newPassword);
+                token = token().orElseGet(ScramSecrets::newPassword);
                 folder.put(NodeFolder.TOKEN, token + "\n");
             }
             if (issues && isBroker(folder)) {

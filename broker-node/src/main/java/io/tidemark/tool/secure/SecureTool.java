@@ -253,6 +253,17 @@ public final class SecureTool {
         }
     }
 
+    @Command(name = "user-files", description = "Writes the files for the clients of users.")
+    void writeFiles(
+            @Parameters(arity = "1..*", paramLabel = "NAME") List<String> names,
+            @Option(names = "--cert") boolean certificate)
+            throws IOException {
+        Keyring keyring = identified();
+        for (String name : names) {
+            out.println(Users.writeFiles(keyring, name, certificate));
+        }
+    }
+
     @Command(name = "user-remove", description = "Removes a user.")
     void removeUser(@Parameters(paramLabel = "NAME") String name) throws IOException {
         Keyring keyring = identified();

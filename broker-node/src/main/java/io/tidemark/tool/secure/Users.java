@@ -5,6 +5,7 @@ import io.tidemark.config.HostPort;
 import io.tidemark.node.AclRules;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.KafkaAcls;
+import io.tidemark.node.ScramSecrets;
 import io.tidemark.node.UserNames;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -43,7 +43,6 @@ final class Users {
     /** The first administrator, a super user. */
     static final String ADMIN = UserNames.ADMIN;
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
     private static final String USER = "User:";
     private static final String SUBJECT = "CN=";
     private static final int ITERATIONS = 4_096;
@@ -80,7 +79,7 @@ final class Users {
 
     /** Refuses a name that is no file name, that would need quoting, or that could be taken for a node's. */
     static void checkName(String name) {
-        if (!NAME.matcher(name).matches()) {
+        if (!UserNames.fitsFiles(name)) {
             throw new SecureException(
                     "'" + name + "' cannot be a user's name: use up to 64 letters, digits and . _ @ -");
         }
@@ -111,7 +110,7 @@ final class Users {
         }
         // Another operator may have created, changed or removed the user since this folder got its files.
         boolean certified = certificate || (!known && (files.hasCertificate() || hasAcls(SUBJECT + name)));
-        boolean issue = certified && (renew || (certificate && !hasValidCertificate(files)));
+        boolean issue = certified && (renew || (certificate && !hasValidCertificate(keyring, files)));
         if (issue) {
             keyring.issuers();
         }
@@ -126,7 +125,7 @@ final class Users {
                 return name + " keeps a certificate that was not issued here, so there are no files; --cert issues one";
             }
         } else if (renew || !known) {
-            setPassword(files, KeyFolder.newPassword());
+            setPassword(files, ScramSecrets.newPassword());
         } else if (files.hasPassword() && mechanisms.equals(List.of(ScramMechanism.SCRAM_SHA_256))) {
             // The creation was interrupted between the two mechanisms.
             setPassword(files, files.password());
@@ -144,8 +143,24 @@ final class Users {
                 + "; the files for its clients are in " + files.folder();
     }
 
+    /** Writes a user's files for the password in its folder, or for a certificate, and returns a sentence about them. */
+    static String writeFiles(Keyring keyring, String name, boolean certificate) throws IOException {
+        checkName(name);
+        ClientFiles files = keyring.folder().user(name);
+        if (certificate && !hasValidCertificate(keyring, files)) {
+            keyring.issueToClient(name, KeyFolder.YEAR, files.key());
+        } else if (!certificate && !files.hasPassword()) {
+            throw new SecureException(
+                    "there is no " + files.passwordFile() + "; run: " + ClusterCommand.of("user add " + name));
+        } else if (!certificate) {
+            Files.deleteIfExists(files.key());
+        }
+        files.write(Pem.of(keyring.secret().trusted()));
+        return "the files for the clients of " + name + " are in " + files.folder();
+    }
+
     /** True unless the certificate is missing, or its issuer has been replaced. */
-    private boolean hasValidCertificate(ClientFiles files) throws IOException {
+    private static boolean hasValidCertificate(Keyring keyring, ClientFiles files) throws IOException {
         Secret secret = keyring.secret();
         return KeyFolder.certificateIn(files.key())
                 .filter(own -> !secret.issues()

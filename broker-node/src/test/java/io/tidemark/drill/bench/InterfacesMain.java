@@ -218,6 +218,16 @@ public final class InterfacesMain implements Callable<Integer> {
                 "MIDDLE_INDEX", Long.toString(entries / 2),
                 "LATE_INDEX", Long.toString(entries - 100)));
         Files.createDirectory(Path.of(values.get("STORE")));
+        values.put("DEFINITIONS", inputs.resolve("cluster.yaml").toString());
+        if (rows.stream().anyMatch(row -> row.what().contains("DEFINITIONS"))) {
+            Process export = command("export")
+                    .redirectOutput(new File(values.get("DEFINITIONS")))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            if (export.onExit().join().exitValue() != 0) {
+                throw new IOException("'tidemark export' has failed, so diff and apply have no input");
+            }
+        }
         if (has(rows, Kind.HISTORY) && !Files.exists(Path.of(values.get("LONG_LOG")))) {
             LogSpeed.write(Path.of(values.get("LONG_LOG")), entries, seed);
         }
@@ -252,8 +262,12 @@ public final class InterfacesMain implements Callable<Integer> {
         return costs.get(CALLS / 2);
     }
 
-    /** Runs kcat or a command of tidemark. A file after "<" is its input. */
     private Cost run(CostMeter meter, String line) throws Exception {
+        return meter.of(command(line), WARNS.matcher(line).matches() ? Set.of(0, 1) : Set.of(0));
+    }
+
+    /** Prepares kcat or a command of tidemark. A file after "<" is its input. */
+    private ProcessBuilder command(String line) {
         List<String> parts = Splitter.on(" < ").splitToList(line);
         List<String> words = new ArrayList<>(Splitter.on(' ')
                 .splitToStream(parts.getFirst())
@@ -271,6 +285,6 @@ public final class InterfacesMain implements Callable<Integer> {
                         "TIDEMARK_INVENTORY", inventory.toString(),
                         "TIDEMARK_OPERATOR", folder.resolve(OPERATOR).toString(),
                         "TIDEMARK_BUILT", "yes"));
-        return meter.of(command, WARNS.matcher(line).matches() ? Set.of(0, 1) : Set.of(0));
+        return command;
     }
 }

@@ -33,6 +33,7 @@ class RequestCountsTest {
     private static final List<String> COMMANDS = List.of(
             "topic list",
             "topic list --json",
+            "export",
             "group list",
             "group lag",
             "balance",

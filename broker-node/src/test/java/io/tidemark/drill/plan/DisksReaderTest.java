@@ -3,6 +3,7 @@ package io.tidemark.drill.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.yaml.FileMistake;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +40,7 @@ class DisksReaderTest {
             """)
     void mistakeIsNamed(String right, String wrong, String message) {
         assertThatThrownBy(() -> DrillReader.read("example.yaml", SOUND.replace(right, wrong)))
-                .isInstanceOf(PlanException.class)
+                .isInstanceOf(FileMistake.class)
                 .hasMessageContaining(message);
     }
 }

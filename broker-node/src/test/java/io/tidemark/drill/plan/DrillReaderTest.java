@@ -3,6 +3,7 @@ package io.tidemark.drill.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.yaml.FileMistake;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +129,7 @@ class DrillReaderTest {
     void mistakeIsReportedWithItsLine(String part, String instead, int line, String message) {
         assertThat(SOUND).contains(part);
         assertThatThrownBy(() -> read(SOUND.replace(part, instead)))
-                .isInstanceOf(PlanException.class)
+                .isInstanceOf(FileMistake.class)
                 .hasMessageStartingWith("file.yaml, line " + line + ": ")
                 .hasMessageContaining(message);
     }
@@ -215,7 +216,7 @@ class DrillReaderTest {
             """)
     void mistakeInAFaultIsReportedWithItsLine(String instead, String message) {
         assertThatThrownBy(() -> read(SOUND.replace("do: kill, node: leader of orders-1", instead)))
-                .isInstanceOf(PlanException.class)
+                .isInstanceOf(FileMistake.class)
                 .hasMessageStartingWith("file.yaml, line 21: ")
                 .hasMessageContaining(message);
     }
@@ -346,7 +347,7 @@ class DrillReaderTest {
                 workload: {producers: [{name: p, acks: all}], consumers: [%s]}
                 length: 1s
                 """.formatted(cluster, action, consumer);
-        assertThatThrownBy(() -> read(text)).isInstanceOf(PlanException.class).hasMessageContaining(message);
+        assertThatThrownBy(() -> read(text)).isInstanceOf(FileMistake.class).hasMessageContaining(message);
     }
 
     private static String instead(String step) {
@@ -381,7 +382,7 @@ class DrillReaderTest {
             })
     void aSoakWithAMistakeIsRefused(String soak, String cluster, String more, String message) {
         assertThatThrownBy(() -> read("name: a\npromise: b\nsoak: " + soak + "\ncluster: " + cluster + "\n" + more))
-                .isInstanceOf(PlanException.class)
+                .isInstanceOf(FileMistake.class)
                 .hasMessageContaining(message);
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.drill.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.yaml.FileMistake;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.drill.plan.WorkloadPlan.ProcessorPlan;
 import java.util.List;
@@ -76,7 +77,7 @@ class ProcessorReadingTest {
             """)
     void mistakeIsReportedWithItsLine(String part, String instead, int line, String message) {
         assertThatThrownBy(() -> DrillReader.read("file", SOUND.replace(part, instead)))
-                .isInstanceOf(PlanException.class)
+                .isInstanceOf(FileMistake.class)
                 .hasMessageStartingWith("file, line " + line + ": ")
                 .hasMessageContaining(message);
     }

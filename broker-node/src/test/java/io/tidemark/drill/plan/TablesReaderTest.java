@@ -3,6 +3,7 @@ package io.tidemark.drill.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.yaml.FileMistake;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class TablesReaderTest {
             """)
     void mistakeIsNamed(String right, String wrong, String message) {
         assertThatThrownBy(() -> DrillReader.read("example.yaml", SOUND.replace(right, wrong)))
-                .isInstanceOf(PlanException.class)
+                .isInstanceOf(FileMistake.class)
                 .hasMessageContaining(message);
     }
 }

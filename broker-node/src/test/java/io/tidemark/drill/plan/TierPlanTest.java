@@ -2,6 +2,7 @@ package io.tidemark.drill.plan;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.yaml.FileMistake;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +30,7 @@ class TierPlanTest {
                 %s
                 """.formatted(steps.replaceAll("([^;]+);?", "{at: 0s, do: $1},"), tier);
         assertThatThrownBy(() -> DrillReader.read("trial.yaml", text))
-                .isInstanceOf(PlanException.class)
+                .isInstanceOf(FileMistake.class)
                 .hasMessageContaining(message);
     }
 }

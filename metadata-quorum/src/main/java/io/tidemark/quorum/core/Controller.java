@@ -98,6 +98,8 @@ public final class Controller {
             return BalancerMoves.decide(pending, moves, context);
         } else if (command instanceof QuorumCommand.RetireBroker retire) {
             return BalancerOrders.retire(pending, retire);
+        } else if (command instanceof QuorumCommand.Apply apply) {
+            return ApplyDecisions.decide(pending, apply, context.outOfService());
         } else if (command instanceof QuorumCommand.Unpin unpin) {
             return BalancerOrders.unpin(pending, unpin, context.outOfService());
         } else if (command instanceof QuorumCommand.CreatePartitions grow) {

@@ -5,6 +5,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -32,7 +33,8 @@ import java.util.stream.Stream;
 
 /**
  * Adds replicas to the partitions that began with too few, as brokers join (R7.134). These are the partitions of topics with the
- * {@link DefaultReplicas}, of internal topics, and of copies whose source has more. Each step is a reassignment that adds one
+ * {@link DefaultReplicas}, of internal topics, of copies whose source has more, and of topics whose replication factor
+ * {@code tidemark apply} has raised. Each step is a reassignment that adds one
  * replica. An instance finds the partitions for the active controller. Not thread-safe.
  */
 public final class ReplicaGrowth {
@@ -120,11 +122,15 @@ public final class ReplicaGrowth {
         return steps;
     }
 
-    /** Returns the replicas to which a partition grows; 0 if a client has chosen them or their number. */
+    /** Returns the replicas to which a partition grows; 0 if a client has chosen them, or their number at its creation. */
     private static int wanted(ClusterImage image, TopicState topic, PartitionState state, int usual) {
         String key = DefaultReplicas.KEYS_OF_INTERNAL.get(topic.name());
         if (state.placing().pinned()) {
             return 0;
+        }
+        String applied = image.configs(ConfigResource.REPLICAS).get(topic.id().toString());
+        if (applied != null) {
+            return Integer.parseInt(applied);
         } else if (key == null) {
             return Math.max(state.placing().grows() ? usual : 0, ofSource(image, topic, state));
         }
@@ -207,7 +213,8 @@ public final class ReplicaGrowth {
                     && !topic.hidden()
                     && state.replicas().size() < wanted(image, topic, state, usual)) {
                 next = targets(image, state, context.full()).stream()
-                        .min(Comparator.<BrokerState>comparingLong(broker -> inRackOf(image, state, broker))
+                        .min(Comparator.<BrokerState>comparingLong(
+                                        broker -> image.racks().inRackOf(broker.id(), state.replicas()))
                                 .thenComparingInt(broker ->
                                         image.shares().of(broker.id()).replicas() + added.getOrDefault(broker.id(), 0))
                                 .thenComparingInt(BrokerState::id))
@@ -226,12 +233,5 @@ public final class ReplicaGrowth {
                 records,
                 new QuorumReply.Done(),
                 Causes.controller("AddReplicas", "partitions with too few replicas get another one"));
-    }
-
-    private static long inRackOf(ClusterImage image, PartitionState state, BrokerState broker) {
-        return state.replicas().stream()
-                .map(image.racks()::counted)
-                .filter(image.racks().counted(broker.id())::equals)
-                .count();
     }
 }

@@ -58,6 +58,8 @@ final class CauseWords {
                     "AddReplicas" -> cause.reason();
             case "MoveReplicas" -> "the balancer " + cause.reason();
             case "Unpin" -> client(cause) + " left the placement to the balancer";
+            case "MarkOwners" -> client(cause) + " noted what its files define";
+            case "SetReplicas" -> client(cause) + " set the replication factor";
             case "DismissLosses" -> client(cause) + " dismissed notices of records that may be missing";
             case "RetireBroker" -> client(cause) + retirement(entry);
             case "Bootstrap" -> "the history of the cluster begins" + firstUsers(entry);

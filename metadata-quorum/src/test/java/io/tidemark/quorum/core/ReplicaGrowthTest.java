@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.codec.SnapshotCodec;
+import io.tidemark.model.metadata.ApplyOrder;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.DefaultReplicas;
@@ -91,6 +92,20 @@ class ReplicaGrowthTest {
                         IsrProposal.Kind.CHANGE,
                         Floor.NONE,
                         ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2", "4"})
+    void pinnedTopicGrowsAtThePaceOfMovesToExactlyTheNumberThatApplyHasSet(int replicas) {
+        found(5, Map.of(), Map.of());
+        c.createTopic("t", List.of(List.of(1)), Map.of());
+
+        c.run(new QuorumCommand.Apply(new ApplyOrder.Replicas(Map.of("t", replicas), false), "test"));
+        assertThat(c.image.topic("t").growsTo(c.image)).contains(replicas);
+        grow(() -> assertThat(state("t").pacedMove()).isEqualTo(MoveReason.REPAIR));
+
+        assertThat(state("t").replicas()).hasSize(replicas);
+        assertThat(c.image.topic("t").growsTo(c.image)).isEmpty();
     }
 
     @ParameterizedTest

@@ -190,6 +190,8 @@ public final class CommandCodec {
             builder.setSettleOrigins(DefaultsCodec.of(origins));
         } else if (command instanceof QuorumCommand.AddReplicas add) {
             builder.setAddReplicas(DefaultsCodec.of(add));
+        } else if (command instanceof QuorumCommand.Apply apply) {
+            builder.setApply(ApplyCodec.of(apply));
         } else if (command instanceof QuorumCommand.NoOp) {
             builder.setNoOp(DoneP.getDefaultInstance());
         } else {
@@ -269,6 +271,7 @@ public final class CommandCodec {
             case REPORT_HEAP -> DefaultsCodec.heap(command.getReportHeap());
             case SETTLE_ORIGINS -> DefaultsCodec.origins(command.getSettleOrigins());
             case ADD_REPLICAS -> DefaultsCodec.add(command.getAddReplicas());
+            case APPLY -> ApplyCodec.command(command.getApply());
             case NOTE_DIFFERENCE -> StampCodec.note(command.getNoteDifference());
             case NO_OP -> new QuorumCommand.NoOp();
             case KIND_NOT_SET -> throw new UnreadableException("a command of a kind that this version does not know");

@@ -13,7 +13,7 @@ public record ConfigResource(Type type, String name) {
         GROUP,
         /** A subscription to the metrics of clients. */
         CLIENT_METRICS,
-        /** The controllers keep the values of their files here. Requests cannot name it. */
+        /** The controllers keep the values of their files here, and other notes of their own. Requests cannot name it. */
         FILE
     }
 
@@ -30,6 +30,12 @@ public record ConfigResource(Type type, String name) {
 
     /** Has the bytes that the clients of each broker take of its heap, by its id, once these are many (R7.141). */
     public static final ConfigResource HEAPS = new ConfigResource(Type.FILE, "heaps");
+
+    /** Has the marks of {@link Ownership}. */
+    public static final ConfigResource OWNERS = new ConfigResource(Type.FILE, "owners");
+
+    /** Has the replication factor that {@code tidemark apply} has given a topic, by the topic's id (R7.151). */
+    public static final ConfigResource REPLICAS = new ConfigResource(Type.FILE, "replicas");
 
     /** Returns the resource with the values of a controller's file. */
     public static ConfigResource file(int controllerId) {

@@ -73,6 +73,17 @@ public enum HeapLimit {
                 remedy);
     }
 
+    /** Returns the sentence for a plan that needs more entries than are left. */
+    public String lacksRoom(long needed, long room) {
+        return String.format(
+                Locale.ROOT,
+                "the plan adds %,d %s, and the heaps of the nodes have room for %,d more; %s, or give the nodes larger heaps",
+                needed,
+                subject,
+                room,
+                remedy);
+    }
+
     /** Returns those of {@link NodeHeap#all} that set this limit. */
     public List<NodeHeap> judges(List<NodeHeap> all) {
         return this == REPLICAS

@@ -63,6 +63,9 @@ public final class MetadataLevel {
     /** The written end in the fetch of a follower that syncs (B50). */
     public static final int FETCH_AHEAD = 7;
 
+    /** The marks of {@link Ownership}, and the replication factors that {@code tidemark apply} sets (R7.150, R7.151). */
+    public static final int OWNERS = 7;
+
     private MetadataLevel() {}
 
     /** True if a cluster of that level cannot run before a migration. A new cluster has level 0 until its first entry. */

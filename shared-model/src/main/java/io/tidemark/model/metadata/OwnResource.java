@@ -52,6 +52,9 @@ public final class OwnResource {
     /** With a parameter {@code group}, {@code group1} and so on for each group, describes as a list of {@link PartitionPace}. */
     public static final String PACE = "~pace";
 
+    /** Takes an {@link ApplyOrder}, and describes as an {@link ApplyView}. */
+    public static final String APPLY = "~apply";
+
     /** Describes as a new {@link io.tidemark.model.Cut}. That holds commits back, so it needs ALTER on the cluster. */
     public static final String CUT = "~cut";
 

@@ -364,6 +364,9 @@ public sealed interface QuorumCommand {
     /** Leaves the partitions of a topic to the balancer; those of all topics if the name is empty. */
     record Unpin(String topic, String client) implements QuorumCommand {}
 
+    /** Carries an order of {@code tidemark apply}. */
+    record Apply(ApplyOrder order, String client) implements QuorumCommand {}
+
     /**
      * Removes {@link LossNotice}s (R7.75).
      *

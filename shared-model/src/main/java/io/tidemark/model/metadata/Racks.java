@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.net.InetAddresses;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -81,6 +82,14 @@ public final class Racks {
     /** Returns the rack that a broker names, or its host in place of that; else "". Replicas are spread over these. */
     public String counted(int broker) {
         return counted.getOrDefault(broker, "");
+    }
+
+    /** Returns how many of these replicas are in the rack of the broker. */
+    public long inRackOf(int broker, List<Integer> replicas) {
+        return replicas.stream()
+                .map(this::counted)
+                .filter(counted(broker)::equals)
+                .count();
     }
 
     /** True if both give the broker the same racks. */

@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import io.tidemark.model.Check;
 import io.tidemark.model.TopicId;
+import java.util.Optional;
 import org.organicdesign.fp.collections.ImList;
 import org.organicdesign.fp.collections.PersistentVector;
 
@@ -31,6 +32,17 @@ public record TopicState(String name, TopicId id, ImList<PartitionState> partiti
     /** True if the topic was deleted, and can be restored. */
     public boolean deleted() {
         return hidden() && !copied();
+    }
+
+    /** Returns the replication factor that {@code tidemark apply} has set, while the controllers add replicas to reach it. */
+    public Optional<Integer> growsTo(ClusterImage image) {
+        return Optional.ofNullable(image.configs(ConfigResource.REPLICAS).get(id.toString()))
+                .map(Integer::valueOf)
+                .filter(wanted -> partitions.stream().anyMatch(state -> state.targetReplicas() < wanted))
+                .filter(wanted -> partitions.stream()
+                        .allMatch(state -> state.targetReplicas() == wanted
+                                || (state.targetReplicas() < wanted
+                                        && !state.placing().pinned())));
     }
 
     /** Grows with every leader epoch that a partition begins. */

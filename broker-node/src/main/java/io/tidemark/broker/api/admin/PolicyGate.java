@@ -3,6 +3,7 @@ package io.tidemark.broker.api.admin;
 import io.tidemark.broker.controllers.MetadataWaiter;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ApplyOrder;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.DefaultReplicas;
@@ -91,6 +92,15 @@ public record PolicyGate(
                             new QuorumCommand.AlterConfigs(rows, trial || alter.validateOnly(), alter.client()));
         } else if (command instanceof QuorumCommand.RestoreTopic restore) {
             return asWhole(command, () -> ofRestored(restore));
+        } else if (command instanceof QuorumCommand.Apply apply
+                && apply.order() instanceof ApplyOrder.Replicas replicas) {
+            return asWhole(
+                    command,
+                    () -> replicas.topics().entrySet().stream()
+                            .map(row -> ofReplicas(row.getKey(), row.getValue()))
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .orElse(null));
         } else if (command instanceof QuorumCommand.BeginRestore begin) {
             return asWhole(
                     command,
@@ -184,6 +194,14 @@ public record PolicyGate(
                         || ofExisting(topic, topic.name(), topic.partitions().size()) != null
                 ? null
                 : ofExisting(topic, topic.name(), growth.count());
+    }
+
+    /** As with more partitions, only a topic that the policy accepts as it is can be refused. */
+    private String ofReplicas(String name, int replicas) {
+        TopicState topic = images.get().topic(name);
+        return topic == null || ofExisting(topic, name, topic.partitions().size()) != null
+                ? null
+                : ofCopy(name, topic.partitions().size(), replicas, images.get().configs(ConfigResource.topic(name)));
     }
 
     private String ofRestored(QuorumCommand.RestoreTopic restore) {

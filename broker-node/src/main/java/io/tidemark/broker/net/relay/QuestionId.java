@@ -22,6 +22,7 @@ public enum QuestionId {
     MIRROR_COMMITS(-22),
     MIRROR_IDS(-23),
     QUEUE_REPORT(-30),
+    USED_RIGHTS(-40),
     HOLDS(-86);
 
     private final short number;

@@ -45,6 +45,7 @@ public final class Authorization implements AutoCloseable {
     private final Authorizer authorizer;
     private final SecurityConfig security;
     private final Metrics metrics = new Metrics();
+    private final UsedRights used = new UsedRights();
     private final Plugin<Authorizer> plugin;
 
     /** Null if the authorizer does not take its ACLs from the metadata. */
@@ -118,6 +119,10 @@ public final class Authorization implements AutoCloseable {
      */
     public Rights rightsOf(AuthorizableRequestContext request, boolean peerBroker, Decisions decisions) {
         return new RequestRights(this, request, peerBroker, decisions);
+    }
+
+    public UsedRights used() {
+        return used;
     }
 
     Standing standingOf(String principal) {

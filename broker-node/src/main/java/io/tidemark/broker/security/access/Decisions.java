@@ -31,6 +31,27 @@ public final class Decisions {
     /** Hashes of the accesses that the audit log has, because clients choose how long names are. They outlast changes of the ACLs. */
     private final Set<Long> used = ConcurrentHashMap.newKeySet();
 
+    /** Null unless these are the decisions of a connection, which calls {@link #close}. */
+    final UsedRights.OfConnection rights;
+
+    /** Creates the decisions for a single request. */
+    public Decisions() {
+        this(null);
+    }
+
+    private Decisions(UsedRights.OfConnection rights) {
+        this.rights = rights;
+    }
+
+    public static Decisions ofConnection() {
+        return new Decisions(new UsedRights.OfConnection());
+    }
+
+    /** Called when the connection has ended. */
+    public void close() {
+        rights.close();
+    }
+
     /** True unless the connection is known to have used this resource with this API. Any thread may call this method. */
     public boolean isFirstUse(int api, ResourceType type, String name) {
         Long use = USE.newHasher()

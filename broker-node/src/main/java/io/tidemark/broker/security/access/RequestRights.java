@@ -36,6 +36,8 @@ final class RequestRights implements Rights {
         boolean allowed = ask(operation, type, name, true, refusals.get() < MAX_LOGGED_REFUSALS);
         if (!allowed) {
             refusals.incrementAndGet();
+        } else if (decisions.rights != null && !peerBroker) {
+            decisions.rights.note(authorization.used(), request, operation, type, name);
         }
         return allowed;
     }

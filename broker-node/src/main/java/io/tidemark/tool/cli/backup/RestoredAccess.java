@@ -24,18 +24,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
-import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.DuplicateResourceException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Adds the users, ACLs and quotas of a backup to the cluster, and overwrites none (W10). A restore does so just before
@@ -136,16 +131,7 @@ record RestoredAccess(Cluster cluster, Contents contents, List<Acl> acls, Consum
         }
         Set<AclBinding> present = present(cluster);
         return acls().stream()
-                .map(acl -> new AclBinding(
-                        new ResourcePattern(
-                                ResourceType.fromCode(acl.resourceType()),
-                                acl.name(),
-                                PatternType.fromCode(acl.patternType())),
-                        new AccessControlEntry(
-                                acl.principal(),
-                                acl.host(),
-                                AclOperation.fromCode(acl.operation()),
-                                AclPermissionType.fromCode(acl.permission()))))
+                .map(KafkaAcls::binding)
                 .filter(acl -> !present.contains(acl))
                 .sorted(Comparator.comparing(acl -> acl.entry().permissionType() != AclPermissionType.DENY))
                 .toList();

@@ -78,6 +78,9 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     protected Terminal terminal;
 
+    /** The exit status, unless the command fails. */
+    protected int status;
+
     /** The bootstrap servers that were chosen, with commas. */
     private String servers;
 
@@ -89,6 +92,11 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /** Returns this command's defaults for the client's properties. The user's properties take precedence. */
     protected Map<String, String> defaults() {
+        return Map.of();
+    }
+
+    /** Returns the client's properties that this command sets, whatever the user's say. */
+    protected Map<String, String> fixed() {
         return Map.of();
     }
 
@@ -118,7 +126,7 @@ public abstract class ClientCommand implements Callable<Integer> {
             }
             throw e;
         }
-        return 0;
+        return status;
     }
 
     private Map<String, String> settings() throws IOException {
@@ -160,6 +168,7 @@ public abstract class ClientCommand implements Callable<Integer> {
             terminal.note("cluster " + servers + " (" + source + ")");
         }
         defaults().forEach(settings::putIfAbsent);
+        settings.putAll(fixed());
         settings.put(Cluster.SERVERS, servers);
         return settings;
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +21,15 @@ public record Inventory(InventoryFacts facts, Terminal terminal) {
     public Path file() {
         return facts.file();
     }
+    /** Returns the folder with a folder of client files for each user, if {@code tidemark cluster secure} has made one. */
+    public Optional<Path> users() {
+        return facts.login()
+                .flatMap(login -> Stream.iterate(login, Objects::nonNull, Path::getParent)
+                        .filter(folder -> folder.endsWith("security"))
+                        .findFirst()
+                        .map(folder -> folder.resolve("users")));
+    }
+
     /** A broker of the inventory. It does not count as running if its machine is unreachable. */
     public record Broker(int id, boolean running) {}
 

@@ -85,16 +85,26 @@ public record OwnCalls(Cluster cluster) {
                 asked.getFirst(), row.topic(), row.partition(), row.pace(), row.transactionalId(), row.stableOffset());
     }
 
-    /** Each name has as many groups as fit into a string of the protocol. The longest group ids fit into none. */
+    /** A broker of 0.5 reads only the parameter {@code group}. */
     static List<String> paceResources(List<String> groups) {
+        return withParameters(OwnResource.PACE, "group", "group", groups);
+    }
+
+    /** Returns names of the resource that carry these values, as the parameters {@code key0}, {@code key1} and so on. */
+    public static List<String> withParameters(String resource, String key, List<String> values) {
+        return withParameters(resource, key + 0, key, values);
+    }
+
+    /** Each name has as many values as fit into a string of the protocol. The longest values fit into none. */
+    private static List<String> withParameters(String resource, String firstKey, String key, List<String> values) {
         List<StringBuilder> names = new ArrayList<>();
-        for (int i = 0; i < groups.size(); i++) {
-            String value = URLEncoder.encode(groups.get(i), StandardCharsets.UTF_8);
-            String further = "&group" + i + "=" + value;
+        for (int i = 0; i < values.size(); i++) {
+            String value = URLEncoder.encode(values.get(i), StandardCharsets.UTF_8);
+            String further = "&" + key + i + "=" + value;
             if (!names.isEmpty() && names.getLast().length() + further.length() <= Short.MAX_VALUE) {
                 names.getLast().append(further);
             } else {
-                names.add(new StringBuilder(OwnResource.PACE + "?group=" + value));
+                names.add(new StringBuilder(resource + "?" + firstKey + "=" + value));
             }
         }
         return names.stream()

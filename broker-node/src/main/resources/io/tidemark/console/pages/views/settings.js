@@ -26,12 +26,17 @@ function shownValue({ name, value, secret }) {
 
 const LABELS = { ms: "Milliseconds, or a time such as 30m, 1.5h or 7d", bytes: "Bytes, or a size such as 1GB" };
 
-function Edit({ path, topic, setting }) {
+/** Warns before a change of a topic that `tidemark apply` defines. */
+export const FromFiles = ({ owner }) =>
+  owner && h(Notice, null, `The files of ${owner} define this topic. Change them too, or their next apply undoes this or fails.`);
+
+function Edit({ path, topic, owner, setting }) {
   const act = ({ value, reset, confirm }) =>
     told("POST", path, { name: setting.name, value: reset ? null : value.trim(), confirm });
   return h(
     Action,
     { label: "Edit", kind: "quiet", title: setting.name, verb: "Save", confirm: setting.risky ? topic : null, act },
+    h(FromFiles, { owner }),
     h(Field, {
       label: LABELS[setting.name.split(".").at(-1)] ?? "Value",
       name: "value",
@@ -45,7 +50,7 @@ function Edit({ path, topic, setting }) {
 }
 
 /** The settings of a broker, or with `topic` those of a topic, which can be changed. */
-export function Settings({ path, topic }) {
+export function Settings({ path, topic, owner }) {
   const columns = [
     ["Setting", shownName, "name"],
     ["Value", shownValue, "long"],
@@ -53,7 +58,7 @@ export function Settings({ path, topic }) {
       "Set by",
       ({ source }) => (source === "default" ? h("span.muted", null, source) : h(Badge, { tone: "plain" }, source)),
     ],
-    ...(topic ? [["", (setting) => h(Edit, { path, topic, setting }), "number"]] : []),
+    ...(topic ? [["", (setting) => h(Edit, { path, topic, owner, setting }), "number"]] : []),
   ];
   return h(
     Card,

@@ -3,14 +3,14 @@ import { useState } from "preact/hooks";
 import { change, told, useApi } from "../parts/api.js";
 import { Action, optionalNumber, pairs } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Failed, Field, Notice, NumberField, Tabs, Title, later } from "../parts/frame.js";
+import { Badge, Card, Command, Failed, Field, Notice, NumberField, Tabs, Title, later } from "../parts/frame.js";
 import { healthOfMany } from "../parts/health.js";
 import { go } from "../parts/route.js";
 import { count, named, quoted } from "../parts/words.js";
 import { GroupTable } from "./groups.js";
 import { Partition, Partitions } from "./partitions.js";
 import { Records } from "./records.js";
-import { Settings } from "./settings.js";
+import { FromFiles, Settings } from "./settings.js";
 
 const TABS = new Map([
   ["partitions", Partitions],
@@ -24,8 +24,8 @@ const TABS = new Map([
   ],
   [
     "settings",
-    ({ topic, mayConfigure }) => [
-      h(Settings, { path: ["topics", topic, "settings"], topic: mayConfigure && topic }),
+    ({ topic, row, mayConfigure }) => [
+      h(Settings, { path: ["topics", topic, "settings"], topic: mayConfigure && topic, owner: row?.owner }),
       h(Command, { text: `topic config ${named(topic)}` }),
     ],
   ],
@@ -87,7 +87,7 @@ function Growth({ name, all }) {
   ];
 }
 
-const AddPartitions = ({ name, partitions: { all } }) =>
+const AddPartitions = ({ name, owner, partitions: { all } }) =>
   h(
     Action,
     {
@@ -96,6 +96,7 @@ const AddPartitions = ({ name, partitions: { all } }) =>
       verb: "Add",
       act: ({ partitions }) => told("POST", ["topics", name, "partitions"], { partitions: optionalNumber(partitions) }),
     },
+    h(FromFiles, { owner }),
     h(Growth, { name, all }),
   );
 
@@ -128,6 +129,7 @@ function DeleteTopic({ row }) {
   return h(
     Action,
     { label: "Delete", kind: "danger", title: `Delete ${row.name}`, verb: "Delete topic", confirm: row.name, act },
+    h(FromFiles, row),
     h(
       "p",
       null,
@@ -147,7 +149,7 @@ function Tabbed({ name, tab = "partitions" }) {
   return [
     h(
       Title,
-      { name, parents: [["Topics", ["topics"]]], badges: row && healthOfMany(row.partitions) },
+      { name, parents: [["Topics", ["topics"]]], badges: row && [healthOfMany(row.partitions), row.owner && h(Badge, { tone: "plain" }, `from files of ${row.owner}`)] },
       mayWrite && h(WriteRecord, { topic: name }),
       mayGrow && !row.internal && h(AddPartitions, row),
       mayDelete && !row.internal && [h(EmptyTopic, row), h(DeleteTopic, { row })],

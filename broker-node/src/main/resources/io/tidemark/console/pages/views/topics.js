@@ -47,6 +47,7 @@ const COLUMNS = [
     (topic) => [
       h("a", { href: link(["topics", topic.name]) }, topic.name),
       topic.internal && h("small", null, "internal"),
+      topic.owner && h("small", null, `from files of ${topic.owner}`),
     ],
     "name",
     "name",

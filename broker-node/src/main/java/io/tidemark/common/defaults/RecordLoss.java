@@ -1,4 +1,4 @@
-package io.tidemark.console.api;
+package io.tidemark.common.defaults;
 
 import com.google.common.primitives.Doubles;
 import io.tidemark.model.metadata.Deletion;
@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which changes of a topic's settings can lose records. {@link SettingsApi} makes such a change only if the
- * user confirms it by typing the topic's name.
+ * Decides which changes of a topic's settings can lose records. The console and {@code tidemark apply} make such a
+ * change only if the user confirms it.
  */
-final class RecordLoss {
+public final class RecordLoss {
     /** Every change of these keys needs confirmation. They are also the ones that users look for most. */
-    static final Set<String> RETENTION = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
+    public static final Set<String> RETENTION = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
 
     /** The value with which each of these keys loses nothing. */
     private static final Map<String, String> SAFE = Map.of(
@@ -59,7 +59,7 @@ final class RecordLoss {
      * @param wanted null if the topic returns to the default, which may differ from broker to broker
      * @param now the settings that apply; a missing one may have any value
      */
-    static boolean isPossible(String key, String wanted, Map<String, String> now) {
+    public static boolean isPossible(String key, String wanted, Map<String, String> now) {
         String value = wanted == null ? null : wanted.strip();
         if (RETENTION.contains(key)) {
             return true;
@@ -84,7 +84,7 @@ final class RecordLoss {
     }
 
     /** True if the topic may be compacted, so that a record without a value deletes those with its key. */
-    static boolean compacts(Map<String, String> now) {
+    public static boolean compacts(Map<String, String> now) {
         return now.getOrDefault("cleanup.policy", "compact").contains("compact");
     }
 

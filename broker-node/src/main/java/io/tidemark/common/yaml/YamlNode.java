@@ -1,5 +1,7 @@
-package io.tidemark.drill.plan;
+package io.tidemark.common.yaml;
 
+import java.io.ByteArrayInputStream;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,12 +24,16 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** One value of a YAML file with its line. The methods return it as the wanted type, or throw PlanException. */
-final class YamlNode {
-    static final long MOST_MS = 86_400_000;
+/** One value of a YAML file with its line. The methods return it as the wanted type, or throw FileMistake. */
+public final class YamlNode {
+    public static final long MOST_MS = 86_400_000;
     private static final int MOST_LEVELS = 50;
     private static final int MOST_VALUES = 100_000;
+    private static final int MOST_VALUES_OF_DOCUMENTS = 2_000_000;
+    private static final int MOST_ALIASES = 10_000;
     private static final Pattern DURATION = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ms|s)");
 
     private final String file;
@@ -49,52 +55,89 @@ final class YamlNode {
     }
 
     /** @param file name of the file, for messages */
-    static YamlNode parse(String file, String text) {
+    public static YamlNode parse(String file, String text) {
         try {
             LoadSettings settings = LoadSettings.builder().setLabel(file).build();
-            checkShape(file, new Parse(settings).parseString(text));
+            checkShape(file, new Parse(settings).parseString(text), MOST_VALUES);
             Node root = new Compose(settings)
                     .composeString(text)
-                    .orElseThrow(() -> new PlanException(file, 1, "the file is empty"));
+                    .orElseThrow(() -> new FileMistake(file, 1, "the file is empty"));
             return new YamlNode(file, "the file", root);
-        } catch (MarkedYamlEngineException e) {
-            int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
-            throw new PlanException(file, line, "not valid YAML: " + e.getProblem());
         } catch (YamlEngineException e) {
-            throw new PlanException(file, 1, "not valid YAML: " + e.getMessage());
+            throw invalid(file, e);
         }
     }
 
+    /** Returns all documents of a file, with the fields of {@code <<} merged in. */
+    public static List<YamlNode> documents(String file, byte[] content) {
+        LoadSettings settings = LoadSettings.builder()
+                .setLabel(file)
+                .setSchema(new CoreSchema())
+                .setCodePointLimit(Integer.MAX_VALUE)
+                .setMaxAliasesForCollections(MOST_ALIASES)
+                .build();
+        try {
+            checkShape(
+                    file,
+                    new Parse(settings).parseInputStream(new ByteArrayInputStream(content)),
+                    MOST_VALUES_OF_DOCUMENTS);
+            List<YamlNode> documents = new ArrayList<>();
+            new Compose(settings)
+                    .composeAllFromInputStream(new ByteArrayInputStream(content))
+                    .forEach(root -> documents.add(new YamlNode(file, "the document", root)));
+            return documents;
+        } catch (YamlEngineException e) {
+            throw invalid(file, e);
+        }
+    }
+
+    private static FileMistake invalid(String file, YamlEngineException failure) {
+        if (failure instanceof MarkedYamlEngineException marked) {
+            int line = marked.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
+            // The name of an unknown alias may be a password that begins with an asterisk.
+            return new FileMistake(
+                    file, line, "not valid YAML: " + marked.getProblem().replaceFirst("(undefined alias).*", "$1"));
+        }
+        return failure.getCause() instanceof CharacterCodingException
+                ? new FileMistake(file, 1, "the file is not text in UTF-8; save it as UTF-8")
+                : new FileMistake(file, 1, "not valid YAML: " + failure.getMessage());
+    }
+
     /** The library builds its tree by recursion, and has no limit of its own for the depth. */
-    private static void checkShape(String file, Iterable<Event> events) {
+    private static void checkShape(String file, Iterable<Event> events, int mostValues) {
         int levels = 0;
         int values = 0;
         for (Event event : events) {
             levels += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
             values += event instanceof NodeEvent ? 1 : 0;
-            if (levels > MOST_LEVELS || values > MOST_VALUES) {
-                throw new PlanException(
+            if (levels > MOST_LEVELS || values > mostValues) {
+                throw new FileMistake(
                         file,
                         event.getStartMark().map(Mark::getLine).orElse(0) + 1,
-                        "a drill has at most " + MOST_LEVELS + " levels and " + MOST_VALUES + " values");
+                        "the file can have at most " + MOST_LEVELS + " levels and " + mostValues + " values");
             }
         }
     }
 
     /** Returns the line of the value, from 1. */
-    int line() {
+    public int line() {
         return node.getStartMark().map(Mark::getLine).orElse(0) + 1;
     }
 
-    PlanException wrong(String what) {
-        return new PlanException(file, line(), what);
+    /** Returns the file and the line, as a message names them. */
+    public String place() {
+        return file + ", line " + line();
+    }
+
+    public FileMistake wrong(String what) {
+        return new FileMistake(file, line(), what);
     }
 
     /**
-     * Returns the fields by name, in the order of the file; throws PlanException for a name that is not
+     * Returns the fields by name, in the order of the file; throws FileMistake for a name that is not
      * {@code allowed}.
      */
-    Map<String, YamlNode> fields(Set<String> allowed) {
+    public Map<String, YamlNode> fields(Set<String> allowed) {
         Map<String, YamlNode> fields = fields();
         fields.forEach((key, value) -> {
             if (!allowed.contains(key)) {
@@ -105,7 +148,7 @@ final class YamlNode {
     }
 
     /** Returns the fields by name, in the order of the file, whatever their names. */
-    Map<String, YamlNode> fields() {
+    public Map<String, YamlNode> fields() {
         if (replaced != null) {
             return new LinkedHashMap<>(replaced);
         }
@@ -126,11 +169,11 @@ final class YamlNode {
     }
 
     /** Returns a value at the same line with these fields, which may come from several files. */
-    YamlNode withFields(Map<String, YamlNode> fields) {
+    public YamlNode withFields(Map<String, YamlNode> fields) {
         return new YamlNode(file, name, node, fields);
     }
 
-    List<YamlNode> items() {
+    public List<YamlNode> items() {
         if (!(node instanceof SequenceNode sequence)) {
             throw wrong(name + " must be a list");
         }
@@ -141,23 +184,36 @@ final class YamlNode {
         return items;
     }
 
-    boolean isFields() {
+    public boolean isFields() {
         return node instanceof MappingNode;
     }
 
-    boolean isItems() {
+    public boolean isItems() {
         return node instanceof SequenceNode;
     }
 
+    /** True for a field without a value, and for an empty document. */
+    public boolean isNull() {
+        return node.getTag().equals(Tag.NULL);
+    }
+
+    /** Returns a single value as it is written. It may be empty. */
+    public String exact() {
+        if (!(node instanceof ScalarNode scalar) || isNull()) {
+            throw wrong(name + " must be one value");
+        }
+        return scalar.getValue();
+    }
+
     /** Returns a single value in one line. */
-    String text() {
+    public String text() {
         if (!(node instanceof ScalarNode scalar) || scalar.getValue().isBlank()) {
             throw wrong(name + " must be one value");
         }
         return scalar.getValue().strip().replaceAll("\\s+", " ");
     }
 
-    long number(long least, long most) {
+    public long number(long least, long most) {
         try {
             long value = Long.parseLong(text());
             if (value >= least && value <= most) {
@@ -169,7 +225,7 @@ final class YamlNode {
         throw wrong(name + " must be a whole number from " + least + " to " + most);
     }
 
-    boolean flag() {
+    public boolean flag() {
         return switch (text()) {
             case "true" -> true;
             case "false" -> false;
@@ -178,7 +234,7 @@ final class YamlNode {
     }
 
     /** Returns a duration in ms, a day at most; written as 500ms, 4s or 2.5s. */
-    long durationMs() {
+    public long durationMs() {
         long value = durationMs(text());
         if (value > MOST_MS) {
             throw wrong(name + " must be a time of at most a day, 86400s");
@@ -187,7 +243,7 @@ final class YamlNode {
     }
 
     /** Returns a duration in ms that may be negative. */
-    long signedDurationMs() {
+    public long signedDurationMs() {
         String text = text();
         return text.startsWith("-") ? -durationMs(text.substring(1)) : durationMs(text);
     }
@@ -201,14 +257,14 @@ final class YamlNode {
         return Math.round(matcher.group(2).equals("s") ? value * 1000 : value);
     }
 
-    List<Integer> ids() {
+    public List<Integer> ids() {
         return items().stream()
                 .map(item -> (int) item.number(0, Integer.MAX_VALUE))
                 .toList();
     }
 
     /** Returns all fields with their values as text. */
-    Map<String, String> texts() {
+    public Map<String, String> texts() {
         Map<String, String> texts = new LinkedHashMap<>();
         fields().forEach((key, value) -> texts.put(key, value.text()));
         return texts;

@@ -1,4 +1,4 @@
-package io.tidemark.console.api;
+package io.tidemark.common.defaults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

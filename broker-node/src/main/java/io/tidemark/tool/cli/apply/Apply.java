@@ -1,0 +1,90 @@
+package io.tidemark.tool.cli.apply;
+
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.Ownership.Kind;
+import io.tidemark.tool.apply.Plan;
+import io.tidemark.tool.cli.common.Cluster;
+import io.tidemark.tool.cli.common.Confirmation;
+import io.tidemark.tool.cli.common.Failure;
+import io.tidemark.tool.cli.common.Text;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Runs {@code tidemark apply}: checks the whole plan, asks before a loss of records, and then makes the changes. */
+@Command(
+        name = "apply",
+        description =
+                "Makes the topics, users and settings of a cluster match files of Strimzi's KafkaTopic and KafkaUser.",
+        footer = "%nExample: tidemark apply -f kafka/ --owner payments --commit 4f2a9c1 --prune")
+public final class Apply extends PlanCommand {
+    @Option(
+            names = "--commit",
+            paramLabel = "ID",
+            description = "the commit of the files, for the metadata log and the audit log")
+    private String commit;
+
+    @Option(
+            names = "--client-files",
+            paramLabel = "DIR",
+            description = "takes the generated passwords, as DIR/NAME/password; else the folder of a secured inventory")
+    private Path clientFiles;
+
+    @Mixin
+    private Confirmation confirmation;
+
+    @Override
+    protected void checkUsage() {
+        checkName("--commit", commit);
+        super.checkUsage();
+    }
+
+    /** Both logs have the client's id with every change. */
+    @Override
+    protected Map<String, String> fixed() {
+        return Map.of("client.id", "tidemark-apply owner=" + owner() + (commit == null ? "" : " commit=" + commit));
+    }
+
+    @Override
+    protected void run(Cluster cluster) throws IOException {
+        ClusterReader reader = new ClusterReader(cluster);
+        if (reader.view().level() < MetadataLevel.OWNERS) {
+            throw new Failure("apply needs a cluster of Tidemark with metadata level " + MetadataLevel.OWNERS
+                    + " (docs/operating/upgrade.md); export and diff also work without it, and with Kafka");
+        }
+        Planned planned = plan(reader);
+        Plan plan = planned.plan();
+        Logins logins = new Logins(cluster, planned, inventory(cluster), clientFiles);
+        plan.refusals().addAll(planned.passwords().missing().values());
+        plan.refusals().addAll(logins.refusals());
+        if (!reader.view().mayAlter()
+                && plan.steps().stream().anyMatch(step -> step.subject().kind() == Kind.USER)) {
+            plan.refusals().add("a change of users needs the right Alter on the cluster");
+        } else if (!reader.view().mayAlter() && !planned.passwords().byUser().isEmpty()) {
+            plan.refusals().add("a comparison of passwords needs the right Alter on the cluster");
+        }
+        if (plan.refusals().isEmpty()) {
+            plan.refusals()
+                    .addAll(Changes.tryOut(cluster, plan, planned.files(), true).keySet());
+        }
+        PlanReport report = PlanReport.of(cluster, planned);
+        requireNoRefusal(report);
+        terminal.print(json, report, report.lines());
+        if (report.losing() > 0) {
+            confirmation.require(terminal, List.of(report.summary()));
+        }
+        Changes.make(cluster, plan, planned.files(), logins);
+        logins.whereFilesAre().ifPresent(terminal::note);
+        if (!json) {
+            terminal.out()
+                    .println(
+                            report.equal()
+                                    ? report.summary()
+                                    : "applied " + Text.count(report.changes().size(), "change"));
+        }
+    }
+}
