@@ -1,5 +1,6 @@
 package io.tidemark.console;
 
+import io.tidemark.tool.apply.Yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.quorum.FreePorts;
@@ -133,6 +134,17 @@ class ShownCommandsTest {
         browser.open("topics?q=gone").click("Restore").type("name", "back");
         succeeds(browser.showsIn("dialog", "--as=back").commands().getFirst());
         assertThat(succeeds("tidemark topic list")).contains("back").doesNotContain("spare");
+    }
+
+    @Test
+    void topicFromFilesIsMarkedAndWarnsBeforeAnEdit() throws Exception {
+        Files.writeString(root.resolve("filed.yaml"), Yaml.topic("filed", "partitions: 1"));
+        succeeds("tidemark apply --owner payments -f " + root.resolve("filed.yaml"));
+
+        browser.open("topics?q=filed").shows("from files of payments");
+        browser.open("topics/filed/settings").shows("from files of payments").click("Edit");
+        browser.showsIn("dialog", "The files of payments define this topic").fits("from-files", "light");
+        browser.click("Cancel");
     }
 
     @Test

@@ -41,7 +41,7 @@ final class Model {
                 quotas,
                 passwords,
                 Set.of(),
-                new ApplyView(7, marks, Map.of(), Map.of(), List.of(), Map.of(), operator, true, true));
+                new ApplyView(7, marks, Map.of(), Map.of(), List.of(), List.of(), Map.of(), operator, true, true));
     }
 
     Plan plan(String yaml, String owner, boolean prune) {

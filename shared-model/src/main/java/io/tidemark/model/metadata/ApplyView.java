@@ -8,7 +8,8 @@ import java.util.Map;
  *
  * @param marks the stored {@link Ownership} marks, by their keys
  * @param growing the replication factors that the controllers are still working towards, by topic
- * @param undeletable says for each marked topic that this client could not delete and restore, why that is so
+ * @param undeletable says for each marked topic that could not be deleted and restored, why that is so
+ * @param withoutDelete the marked topics that this client has no right to delete
  * @param defaultsOfFiles the cluster's defaults that come from the nodes' files, and not from a request
  * @param room the number of further entries that each limit allows
  * @param seesEverything false if the client's lists of topics or groups lack some
@@ -19,6 +20,7 @@ public record ApplyView(
         Map<String, String> marks,
         Map<String, Integer> growing,
         Map<String, String> undeletable,
+        List<String> withoutDelete,
         List<String> defaultsOfFiles,
         Map<HeapLimit, Long> room,
         OwnResource.Standing standing,
@@ -26,7 +28,7 @@ public record ApplyView(
         boolean mayAlter) {
     /** Stands for a cluster that has no such view: Kafka, or a broker of release 0.5. */
     public static final ApplyView NONE = new ApplyView(
-            0, Map.of(), Map.of(), Map.of(), List.of(), Map.of(), OwnResource.Standing.NO_AUTHORIZER, true, false);
+            0, Map.of(), Map.of(), Map.of(), List.of(), List.of(), Map.of(), OwnResource.Standing.NO_AUTHORIZER, true, false);
 
     /** With this parameter, the resource describes as a list of {@link Salt}. */
     public static final String SALTS = "salts";

@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.admin;
 
+import java.util.ArrayList;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import io.tidemark.broker.api.OwnHandler;
@@ -94,6 +95,7 @@ public record ApplyHandler(
                 Maps.filterKeys(image.configs(ConfigResource.OWNERS), key -> maySee(rights, Subject.of(key))));
         Map<String, Integer> growing = new TreeMap<>();
         Map<String, String> undeletable = new TreeMap<>();
+        List<String> withoutDelete = new ArrayList<>();
         boolean deletes = !"false".equals(NodeValues.ofControllers(image).value("delete.topic.enable"));
         for (TopicState topic : image.topics().values()) {
             Subject subject = new Subject(Ownership.Kind.TOPIC, topic.name());
@@ -101,9 +103,13 @@ public record ApplyHandler(
                     .filter(_ -> maySee(rights, subject))
                     .ifPresent(replicas -> growing.put(topic.name(), replicas));
             if (marks.containsKey(subject.key())) {
+                if (!rights.has(AclOperation.DELETE, ResourceType.TOPIC, topic.name())
+                        && !rights.hasOnCluster(AclOperation.DELETE)) {
+                    withoutDelete.add(topic.name());
+                }
                 undeletable.compute(
                         topic.name(),
-                        (_, _) -> deletes ? whyUndeletable(rights, image, topic) : "delete.topic.enable is false");
+                        (_, _) -> deletes ? whyUndeletable(image, topic) : "delete.topic.enable is false");
             }
         }
         return new ApplyView(
@@ -111,6 +117,7 @@ public record ApplyHandler(
                 marks,
                 growing,
                 undeletable,
+                withoutDelete,
                 List.copyOf(image.configs(ConfigResource.FROM_FILES).keySet()),
                 rights.hasOnCluster(AclOperation.DESCRIBE) ? room(image) : Map.of(),
                 rights.standing(),
@@ -118,12 +125,10 @@ public record ApplyHandler(
                 rights.hasOnCluster(AclOperation.ALTER));
     }
 
-    /** Returns null if the client can delete the topic, and undo that. */
-    private static String whyUndeletable(Rights rights, ClusterImage image, TopicState topic) {
+    /** Returns null if the topic can be deleted, and then restored. */
+    private static String whyUndeletable(ClusterImage image, TopicState topic) {
         String name = topic.name();
-        if (!rights.has(AclOperation.DELETE, ResourceType.TOPIC, name) && !rights.hasOnCluster(AclOperation.DELETE)) {
-            return "this user needs the right Delete on it";
-        } else if (Protection.covers(image, name)) {
+        if (Protection.covers(image, name)) {
             return Protection.refusal(name, "be deleted");
         } else if (topic.mode() != CopyState.Mode.WRITABLE) {
             return "it belongs to a mirror; see 'tidemark mirror status'";

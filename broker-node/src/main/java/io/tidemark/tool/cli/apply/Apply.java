@@ -1,5 +1,6 @@
 package io.tidemark.tool.cli.apply;
 
+import io.tidemark.tool.apply.Step;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Ownership.Kind;
 import io.tidemark.tool.apply.Plan;
@@ -67,6 +68,9 @@ public final class Apply extends PlanCommand {
         } else if (!reader.view().mayAlter() && !planned.passwords().byUser().isEmpty()) {
             plan.refusals().add("a comparison of passwords needs the right Alter on the cluster");
         }
+        plan.all(Step.DeleteTopic.class).stream()
+                .filter(step -> reader.view().withoutDelete().contains(step.subject().name()))
+                .forEach(step -> plan.refusals().add("--prune needs the right Delete on the " + step.subject()));
         if (plan.refusals().isEmpty()) {
             plan.refusals()
                     .addAll(Changes.tryOut(cluster, plan, planned.files(), true).keySet());

@@ -244,6 +244,18 @@ class ApplyTest {
     }
 
     @Test
+    void userWhoMayOnlyDescribeSeesThePlanOfAPrune() {
+        String rights = acls("allow Describe topic seen-", "allow DescribeConfigs topic seen-");
+        run(0, "apply --owner readers", user("reader", SCRAM + rights) + secret("reader", "r"));
+        run(0, "apply --owner seen", topic("seen-old", ""));
+        Shell reader = LoginCluster.login(cluster, "reader", "r");
+
+        assertThat(run(reader, 1, "diff --owner seen --prune", topic("seen-new", "")).out())
+                .contains("+ topic seen-new", "- topic seen-old", "has not checked");
+        assertThat(run(reader, 1, "apply --owner seen --prune -y", settings("")).err()).contains("needs the right Delete");
+    }
+
+    @Test
     void manyTopicsAndAclsTakeFewEntriesOfTheMetadataLog() {
         String files = IntStream.range(0, 200)
                 .mapToObj(n -> topic("many-" + n, "partitions: 1, replicas: 1")
