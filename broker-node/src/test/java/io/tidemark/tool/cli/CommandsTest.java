@@ -131,6 +131,16 @@ class CommandsTest {
     }
 
     @Test
+    void lagShowsAPartitionWithoutACommittedOffset() {
+        cluster.createTopic("half:2");
+        run(0, "group seek half-reader --topic half -p 0 --to start --yes");
+
+        assertThat(run(0, "group lag half-reader").out)
+                .containsPattern("half +0 +0 ")
+                .containsPattern("half +1 +- ");
+    }
+
+    @Test
     void objectIsWrittenAsItStands() {
         cluster.createTopic("objects");
         run(0, "produce objects --json --timeout 2m", "{\"key\":[\"ä\"], \"value\": {\"sum\": 1.10,\"in\":{}} }");

@@ -141,7 +141,7 @@ final class GroupLag extends ClientCommand {
                 group.offsets().get(partition),
                 end,
                 lag == null ? null : lag.records(),
-                unread.containsKey(next) ? lag.ageMs() / 1_000 : null,
+                next != null && unread.containsKey(next) ? lag.ageMs() / 1_000 : null,
                 owner == null ? null : owner.clientId(),
                 fits ? sampled.pace() : null,
                 transaction,
