@@ -12,6 +12,7 @@ import io.tidemark.broker.mirror.driver.OwnCluster;
 import io.tidemark.broker.mirror.driver.UsedIds;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.common.defaults.TopicChecks;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MirrorStatus;
@@ -46,7 +47,7 @@ final class DriverWiring implements Part {
                 mirrors.survey(),
                 groups,
                 network.relay("mirror-offsets", loops.partitions()),
-                new OwnCluster.TopicRules(topics::ofCluster, settings -> TopicConfigs.problem(settings) == null),
+                new OwnCluster.TopicRules(topics::ofCluster, settings -> TopicChecks.problem(settings) == null),
                 config.security().authorizer().isPresent());
         this.drivers = new Drivers(
                 broker.id(),

@@ -1,12 +1,12 @@
 package io.tidemark.console;
 
-import io.tidemark.tool.apply.Yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.server.BrokerCluster;
 import io.tidemark.server.NodeClasses;
 import io.tidemark.server.ProcessCluster;
+import io.tidemark.tool.apply.Yaml;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -2,16 +2,21 @@ package io.tidemark.common.yaml;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.CharacterCodingException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
@@ -98,6 +103,9 @@ public final class YamlNode {
             return new FileMistake(
                     file, line, "not valid YAML: " + marked.getProblem().replaceFirst("(undefined alias).*", "$1"));
         }
+        if (String.valueOf(failure.getMessage()).startsWith("Non scalar key")) {
+            return new FileMistake(file, 1, "a name is no word; if the file is a template with {{ }}, render it first");
+        }
         return failure.getCause() instanceof CharacterCodingException
                 ? new FileMistake(file, 1, "the file is not text in UTF-8; save it as UTF-8")
                 : new FileMistake(file, 1, "not valid YAML: " + failure.getMessage());
@@ -105,15 +113,23 @@ public final class YamlNode {
 
     /** The library builds its tree by recursion, and has no limit of its own for the depth. */
     private static void checkShape(String file, Iterable<Event> events, int mostValues) {
-        int levels = 0;
         int values = 0;
+        // An alias within the value that it names would make the library merge for ever.
+        Deque<Optional<Anchor>> open = new ArrayDeque<>();
         for (Event event : events) {
-            levels += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+            int line = event.getStartMark().map(Mark::getLine).orElse(0) + 1;
+            if (event instanceof CollectionStartEvent start) {
+                open.push(start.getAnchor());
+            } else if (event instanceof CollectionEndEvent) {
+                open.pop();
+            } else if (event instanceof AliasEvent alias && open.contains(alias.getAnchor())) {
+                throw new FileMistake(file, line, "a value cannot contain itself");
+            }
             values += event instanceof NodeEvent ? 1 : 0;
-            if (levels > MOST_LEVELS || values > mostValues) {
+            if (open.size() > MOST_LEVELS || values > mostValues) {
                 throw new FileMistake(
                         file,
-                        event.getStartMark().map(Mark::getLine).orElse(0) + 1,
+                        line,
                         "the file can have at most " + MOST_LEVELS + " levels and " + mostValues + " values");
             }
         }

@@ -61,6 +61,11 @@ public record Definitions(
         /** Begins the name of a user who logs in with a certificate. */
         public static final String SUBJECT = "CN=";
 
+        /** True if the cluster would have nothing of this user but its mark. */
+        boolean leavesNoTrace() {
+            return login != Login.PASSWORD && acls.isEmpty() && quotas.isEmpty();
+        }
+
         static String kafkaName(String name, Login login) {
             return login == Login.CERTIFICATE || login == Login.OUTSIDE_CERTIFICATE ? SUBJECT + name : name;
         }

@@ -13,11 +13,13 @@ import io.tidemark.model.metadata.Ownership.Subject;
 import io.tidemark.tool.apply.Specs.Fields;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -83,21 +85,27 @@ public final class Documents {
         Fields fields = new Fields(document, document.isFields() ? document.fields() : Map.of());
         String kind = text(fields, "kind");
         String version = text(fields, "apiVersion");
-        boolean ofOurGroups = version.startsWith(STRIMZI) || version.startsWith("tidemark.io/");
+        boolean ofOurGroups = folded(version).matches(".*strimzi.*|tidemark\\.io/.*");
         boolean ofOurKinds = Set.of(TOPIC, USER, SETTINGS).contains(kind);
-        if (ofOurKinds && (ofOurGroups || version.isEmpty() || version.contains("strimzi"))) {
+        if (ofOurKinds && (ofOurGroups || version.isEmpty())) {
             define(kind, version, Fields.of(document, "apiVersion", "kind", "metadata", "spec", "status"));
         } else if (kind.equals("Secret") && version.equals("v1")) {
             secrets.put(text(Fields.of(fields.need("metadata")), "name"), fields);
         } else if (ofOurGroups
                 && (kind.isEmpty()
-                        || Stream.of(TOPIC, USER, SETTINGS).anyMatch(own -> Typos.distance(kind, own) <= 2))) {
+                        || Stream.of(TOPIC, USER, SETTINGS)
+                                .anyMatch(own -> Typos.distance(folded(kind), folded(own)) <= 2))) {
             // If this were skipped, --prune would delete what it means.
             throw document.wrong(
                     "the kind must be " + TOPIC + ", " + USER + " or " + SETTINGS + ", not '" + kind + "'");
         } else {
             skip(kind.isEmpty() ? "without a kind" : ofOurKinds ? kind + " of " + version : kind);
         }
+    }
+
+    /** Makes texts equal that differ only in the case or the width of their letters. */
+    private static String folded(String text) {
+        return Normalizer.normalize(text, Normalizer.Form.NFKC).toLowerCase(Locale.ROOT);
     }
 
     private void skip(String what) {
@@ -134,7 +142,10 @@ public final class Documents {
                 topics.put(topic.name(), topic);
             }
         } else {
-            Definitions.User user = Specs.user(name, document.need("spec"), place, notes);
+            // Strimzi keeps a generated password in a Secret with the user's name, unless the status names another.
+            String secret = entry(document, "status", "secret");
+            Definitions.User user =
+                    Specs.user(name, secret.isEmpty() ? name : secret, document.need("spec"), place, notes);
             String kafkaName = Definitions.User.kafkaName(name, user.login());
             if (claim(new Subject(Kind.USER, kafkaName), paused, document.node())) {
                 users.put(kafkaName, user);
@@ -142,8 +153,8 @@ public final class Documents {
         }
     }
 
-    private static String entry(Fields metadata, String map, String key) {
-        return metadata.get(map).map(entries -> text(Fields.of(entries), key)).orElse("");
+    private static String entry(Fields fields, String map, String key) {
+        return fields.get(map).map(entries -> text(Fields.of(entries), key)).orElse("");
     }
 
     private boolean isForThisCluster(Fields metadata) {

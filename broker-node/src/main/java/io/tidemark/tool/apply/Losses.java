@@ -7,14 +7,18 @@ import com.google.common.primitives.Longs;
 import io.tidemark.common.defaults.RecordLoss;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterDefaults;
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Ownership.Kind;
+import io.tidemark.model.metadata.Ownership.Subject;
 import io.tidemark.model.metadata.Tiering;
 import io.tidemark.tool.apply.Plan.Erosion;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Finds the steps of a plan that can lose records, by the settings that apply to each topic before and after it. */
@@ -30,9 +34,41 @@ final class Losses {
     private final Map<String, Step.Configure> ofDefaults = new TreeMap<>();
 
     private final Table<String, String, Step.Configure> ofTopics = TreeBasedTable.create();
-    private final Map<String, String> defaultsBefore;
-    private final Map<String, String> defaultsAfter;
     private final ClusterDefaults planned;
+
+    /** The defaults of the cluster, and those of each broker that applies others to the partitions that it leads. */
+    private final Set<Values> defaults = new LinkedHashSet<>();
+
+    /** The settings that apply before and after the plan. */
+    private record Values(Map<String, String> before, Map<String, String> after) {
+        Values with(Map<String, String> ownBefore, Map<String, String> ownAfter) {
+            return new Values(over(before, ownBefore), over(after, ownAfter));
+        }
+
+        boolean gains(String policy) {
+            return after.get(POLICY).contains(policy) && !before.get(POLICY).contains(policy);
+        }
+
+        /** @param timeIsNew true if nobody had set a time, so that records which a group has not read stayed beyond it */
+        boolean deletes(String key, boolean timeIsNew) {
+            return switch (key) {
+                case POLICY ->
+                    gains("compact") || (gains("delete") && (limit(after, TIME) >= 0 || limit(after, BYTES) >= 0));
+                case TIME, BYTES ->
+                    limit(after, key) >= 0
+                            && (limit(before, key) < 0
+                                    || limit(after, key) < limit(before, key)
+                                    || (key.equals(TIME) && timeIsNew));
+                default -> false;
+            };
+        }
+
+        boolean isRisky(String key) {
+            return !RecordLoss.RETENTION.contains(key)
+                    && !SettingValues.same(key, before.get(key), after.get(key))
+                    && RecordLoss.isPossible(key, after.get(key), before);
+        }
+    }
 
     Losses(Plan plan, ClusterState cluster) {
         this.plan = plan;
@@ -48,61 +84,74 @@ final class Losses {
         planned = new ClusterDefaults(now.standard(), changed(now.shared(), ofDefaults), now.files(), now.own());
         // The keys that only Tidemark has are equal for brokers and topics.
         Map<String, String> others = Maps.filterValues(cluster.defaults(), Objects::nonNull);
-        defaultsBefore = over(others, now.values());
-        defaultsAfter = over(changed(others, ofDefaults), planned.values());
+        Values shared = new Values(others, changed(others, ofDefaults)).with(now.values(), planned.values());
+        defaults.add(shared);
+        now.own().keySet().forEach(broker -> defaults.add(shared.with(at(now, broker), at(planned, broker))));
+    }
+
+    private static Map<String, String> at(ClusterDefaults all, int broker) {
+        return Maps.toMap(all.standard().keySet(), key -> all.byBroker(key).get(broker));
     }
 
     void find() {
+        Map<String, ClusterState.Topic> staying = new TreeMap<>(cluster.topics());
         for (Step step : plan.steps()) {
             if (step instanceof Step.DeleteTopic) {
                 plan.losses().put(step, List.of(Erosion.ofAll(step.subject().name())));
+                requireUndo(step.subject(), staying.remove(step.subject().name()));
             } else if (step instanceof Step.SetReplicas change
                     && change.to() < change.from().last()) {
                 plan.losses().put(step, List.of());
             }
         }
-        new TreeMap<>(cluster.topics()).forEach((name, topic) -> {
+        staying.forEach((name, topic) -> {
             if (!ofDefaults.isEmpty() || ofTopics.containsRow(name)) {
-                findFor(name, topic.settings());
+                findFor(name, topic.settings(), ofTopics.row(name));
             }
         });
+        if (!cluster.view().seesEverything() && !ofDefaults.isEmpty()) {
+            findFor(null, Map.of(), Map.of());
+            plan.notes()
+                    .add(
+                            "the defaults also apply to any topic that this user may not describe; its records are not counted");
+        }
     }
 
-    private void findFor(String topic, Map<String, String> ownBefore) {
-        Map<String, Step.Configure> own = ofTopics.row(topic);
+    /** The defaults change before a topic is pruned. */
+    private void requireUndo(Subject subject, ClusterState.Topic topic) {
+        Step.Configure step = ofDefaults.get(Deletion.RETENTION);
+        if (step != null
+                && !topic.settings().containsKey(Deletion.RETENTION)
+                && (step.to() == null || SettingValues.same(step.key(), step.to(), "0"))) {
+            plan.refusals()
+                    .add("--prune cannot delete the " + subject + " in a plan that may end undo; change "
+                            + Deletion.RETENTION + " in another apply");
+        }
+    }
+
+    /** @param topic null stands for those that the user cannot see */
+    private void findFor(String topic, Map<String, String> ownBefore, Map<String, Step.Configure> own) {
         Map<String, String> ownAfter = changed(ownBefore, own);
-        Map<String, String> before = over(defaultsBefore, ownBefore);
-        Map<String, String> after = over(defaultsAfter, ownAfter);
-        // While nobody sets a time, records that a group has not read stay beyond it.
+        List<Values> all = defaults.stream()
+                .map(values -> values.with(ownBefore, ownAfter))
+                .toList();
         boolean timeIsNew = !ownBefore.containsKey(TIME)
                 && !cluster.topicDefaults().isSet(TIME)
                 && (ownAfter.containsKey(TIME) || planned.isSet(TIME));
-        boolean counted = false;
+        boolean counted = topic == null;
         Map<String, Step.Configure> steps =
                 new TreeMap<>(Maps.filterKeys(ofDefaults, key -> !ownAfter.containsKey(key)));
         steps.putAll(own);
         for (Map.Entry<String, Step.Configure> change : steps.entrySet()) {
-            String key = change.getKey();
-            boolean deletes = switch (key) {
-                case POLICY ->
-                    gains("compact", before, after)
-                            || (gains("delete", before, after)
-                                    && (limit(after, TIME) >= 0 || limit(after, BYTES) >= 0));
-                case TIME, BYTES ->
-                    limit(after, key) >= 0
-                            && (limit(before, key) < 0
-                                    || limit(after, key) < limit(before, key)
-                                    || (key.equals(TIME) && timeIsNew));
-                default -> false;
-            };
-            if (deletes || isRisky(key, before, after)) {
+            boolean deletes = all.stream().anyMatch(values -> values.deletes(change.getKey(), timeIsNew));
+            if (deletes || all.stream().anyMatch(values -> values.isRisky(change.getKey()))) {
                 List<Erosion> erosions = plan.losses().computeIfAbsent(change.getValue(), _ -> new ArrayList<>());
                 if (deletes && !counted) {
                     erosions.add(new Erosion(
                             topic,
-                            gains("compact", before, after),
-                            limit(after, TIME),
-                            limit(after, BYTES),
+                            all.stream().anyMatch(values -> values.gains("compact")),
+                            least(all, TIME),
+                            least(all, BYTES),
                             Tiering.isIn(ownBefore)));
                     counted = true;
                 }
@@ -110,14 +159,12 @@ final class Losses {
         }
     }
 
-    private static boolean isRisky(String key, Map<String, String> before, Map<String, String> after) {
-        return !RecordLoss.RETENTION.contains(key)
-                && !SettingValues.same(key, before.get(key), after.get(key))
-                && RecordLoss.isPossible(key, after.get(key), before);
-    }
-
-    private static boolean gains(String policy, Map<String, String> before, Map<String, String> after) {
-        return after.get(POLICY).contains(policy) && !before.get(POLICY).contains(policy);
+    private static long least(List<Values> all, String key) {
+        return all.stream()
+                .mapToLong(values -> limit(values.after, key))
+                .filter(limit -> limit >= 0)
+                .min()
+                .orElse(-1);
     }
 
     /** Returns -1 if retention deletes nothing by this key. The cluster refuses a value that is no number. */

@@ -14,8 +14,7 @@ import java.util.Set;
  *     it deletes, and no topic is in two lists
  * @param refusals a sentence for each reason why the plan must not run
  */
-public record Plan(
-        String owner, List<Step> steps, Map<Step, List<Erosion>> losses, List<String> refusals, List<String> notes) {
+public record Plan(List<Step> steps, Map<Step, List<Erosion>> losses, List<String> refusals, List<String> notes) {
     /**
      * Says which of a topic's records would be deleted.
      *

@@ -1,20 +1,19 @@
 package io.tidemark.tool.apply;
 
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.BrokerKeys;
-import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.Ownership;
 import io.tidemark.model.metadata.Ownership.Kind;
 import io.tidemark.model.metadata.Ownership.Subject;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 
 /**
  * Compares files with a cluster, and returns the {@link Plan}. This is a pure function. This class decides who owns what, and
@@ -33,22 +32,29 @@ public final class Planner {
     private final Map<String, List<Acl>> acls;
     private final Plan plan;
 
+    /** Counts by owner what the files list as it is, and what belongs to somebody else. */
+    private final Multiset<String> ofOthers = TreeMultiset.create();
+
     private Planner(Definitions files, ClusterState cluster, Options options) {
         this.files = files;
         this.cluster = cluster;
         this.options = options;
         this.acls = cluster.aclsByUser();
-        this.plan = new Plan(options.owner(), new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new ArrayList<>());
+        this.plan = new Plan(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new ArrayList<>());
     }
 
     public static Plan plan(Definitions files, ClusterState cluster, Options options) {
         Planner planner = new Planner(files, cluster, options);
         planner.compare();
         planner.prune();
+        planner.checkCertificates();
         Plan plan = planner.plan;
+        planner.ofOthers.forEachEntry((owner, count) -> plan.notes()
+                .add("the owner " + owner + " keeps " + Quantities.count(count, "definition")
+                        + " that these files have too"));
         new Losses(plan, cluster).find();
         Lockout.of(plan, files, cluster).ifPresent(plan.refusals()::add);
-        checkRoom(plan, cluster.view().room());
+        plan.refusals().addAll(Room.refusals(plan, cluster));
         return plan;
     }
 
@@ -68,9 +74,8 @@ public final class Planner {
         });
         new TreeMap<>(files.users()).forEach((name, user) -> {
             Subject subject = new Subject(Kind.USER, name);
-            UserSteps present = new UserSteps(subject, acls.getOrDefault(name, List.of()), cluster);
-            // A user with a certificate and without rights leaves no trace but its mark.
-            boolean exists = present.exists() || markOf(subject) != null;
+            UserSteps present = presentUser(subject);
+            boolean exists = present.exists() || (user.leavesNoTrace() && markOf(subject) != null);
             define(subject, user.place(), exists, present.towards(user, exists, plan.refusals()));
         });
     }
@@ -106,20 +111,18 @@ public final class Planner {
     private void define(Subject subject, String place, boolean exists, List<Step> steps) {
         Ownership mark = markOf(subject);
         String id = idOf(subject);
-        // A mark without an id belongs to an apply that was interrupted after it had created the topic.
-        boolean holds = mark != null
-                && exists
-                && (mark.topicId().isEmpty() || mark.topicId().equals(id));
+        boolean holds = mark != null && exists && mark.topicId().equals(id);
         boolean own = holds && mark.owner().equals(options.owner());
         if (holds && !own && !options.takeOver()) {
             if (steps.isEmpty()) {
-                plan.notes().add("the " + subject + " stays with the owner " + mark.owner());
+                ofOthers.add(mark.owner());
             } else {
                 plan.refusals()
                         .add(place + ": the " + subject + " belongs to the files of " + mark.owner() + "; give --owner "
                                 + mark.owner() + " if these are those files, or else --take-over");
             }
-        } else {
+        } else if (exists || subject.kind() != Kind.TOPIC) {
+            // The controllers mark a new topic in the entry that creates it.
             Ownership wanted = new Ownership(options.owner(), own ? mark.made() : !exists, id);
             if (!wanted.equals(mark)) {
                 plan.steps().add(new Step.Mark(subject, mark, wanted));
@@ -137,15 +140,47 @@ public final class Planner {
             }
             // A default goes with its line in the document, as a setting of a topic does.
             boolean isSetting = subject.kind() == Kind.DEFAULT && files.defaults() != null;
-            List<Step> steps = mark.made() || isSetting ? removal(subject, mark) : List.of();
-            if (options.prune() || isSetting) {
-                plan.steps().addAll(steps);
+            if (isGone(subject, mark)) {
+                // The mark must not apply to what somebody else makes under this name.
                 plan.steps().add(new Step.Mark(subject, mark, null));
-                if (!mark.made() && !isSetting) {
+            } else if (options.prune() || isSetting) {
+                if (mark.made() || isSetting) {
+                    plan.steps().addAll(removal(subject, mark));
+                } else {
                     plan.notes().add("the " + subject + " stays, because no apply of " + mark.owner() + " has made it");
                 }
-            } else if (!steps.isEmpty()) {
+                plan.steps().add(new Step.Mark(subject, mark, null));
+            } else if (mark.made()) {
                 plan.notes().add("the files no longer have the " + subject + "; --prune would delete it");
+            }
+        }
+    }
+
+    private UserSteps presentUser(Subject subject) {
+        return new UserSteps(subject, acls.getOrDefault(subject.name(), List.of()), cluster);
+    }
+
+    private boolean isGone(Subject subject, Ownership mark) {
+        return switch (subject.kind()) {
+            case TOPIC -> !mark.topicId().equals(idOf(subject));
+            case USER -> !presentUser(subject).exists();
+            case GROUP ->
+                cluster.groups().getOrDefault(subject.name(), Map.of()).isEmpty();
+            case DEFAULT -> !cluster.defaults().containsKey(subject.name());
+        };
+    }
+
+    /** A user's folder holds one kind of login, so a certificate would replace the files of a user with a password. */
+    private void checkCertificates() {
+        for (Step.IssueCertificate step : plan.all(Step.IssueCertificate.class)) {
+            Subject namesake = new Subject(Kind.USER, step.name());
+            if (plan.steps().contains(new Step.ChangePassword(namesake, Step.Action.ADD))
+                    || (cluster.passwords().contains(step.name())
+                            && !plan.steps().contains(new Step.ChangePassword(namesake, Step.Action.REMOVE)))) {
+                plan.refusals()
+                        .add(
+                                files.placeOf(step.subject()).orElseThrow() + ": " + step.name()
+                                        + " has a password, and cannot have a certificate too; choose another name, or remove that user first");
             }
         }
     }
@@ -154,53 +189,19 @@ public final class Planner {
         String name = subject.name();
         return switch (subject.kind()) {
             case TOPIC -> {
-                if (mark.topicId().isEmpty() || !mark.topicId().equals(idOf(subject))) {
-                    yield List.of();
-                } else if (options.prune() && cluster.view().undeletable().containsKey(name)) {
+                if (cluster.view().undeletable().containsKey(name)) {
                     plan.refusals()
                             .add("--prune cannot delete the " + subject + ": "
                                     + cluster.view().undeletable().get(name));
                 }
                 yield List.of(new Step.DeleteTopic(subject, mark.topicId()));
             }
-            case USER -> new UserSteps(subject, acls.getOrDefault(name, List.of()), cluster).removal();
+            case USER -> presentUser(subject).removal();
             case GROUP -> SettingValues.steps(subject, cluster.groups().getOrDefault(name, Map.of()), Map.of());
             case DEFAULT ->
                 cluster.view().defaultsOfFiles().contains(name)
                         ? List.of()
                         : SettingValues.steps(subject, presentDefault(name), Map.of());
         };
-    }
-
-    /** A trial run sees one request, but the limits count all of them together. */
-    private static void checkRoom(Plan plan, Map<HeapLimit, Long> room) {
-        Map<HeapLimit, Long> needed = new EnumMap<>(HeapLimit.class);
-        BiConsumer<HeapLimit, Integer> add = (limit, count) -> needed.merge(limit, (long) count, Long::sum);
-        for (Step step : plan.steps()) {
-            int added = step.action() == Step.Action.ADD ? 1 : 0;
-            switch (step) {
-                case Step.CreateTopic(var _, var topic) -> {
-                    int partitions = Objects.requireNonNullElse(topic.partitions(), 1);
-                    add.accept(HeapLimit.TOPICS, 1);
-                    add.accept(HeapLimit.PARTITIONS, partitions);
-                    needed.merge(
-                            HeapLimit.REPLICAS,
-                            (long) partitions * Objects.requireNonNullElse(topic.replicas(), 1),
-                            Long::sum);
-                    add.accept(HeapLimit.SETTINGS, topic.settings().size());
-                }
-                case Step.AddPartitions(var _, int from, int to) -> add.accept(HeapLimit.PARTITIONS, to - from);
-                case Step.ChangeAcl _ -> add.accept(HeapLimit.ACLS, added);
-                case Step.ChangePassword _ -> add.accept(HeapLimit.CREDENTIALS, 2 * added);
-                case Step.SetQuota _ -> add.accept(HeapLimit.QUOTAS, added);
-                case Step.Configure _, Step.Mark _ -> add.accept(HeapLimit.SETTINGS, added);
-                default -> {}
-            }
-        }
-        needed.forEach((limit, count) -> {
-            if (count > room.getOrDefault(limit, Long.MAX_VALUE)) {
-                plan.refusals().add(limit.lacksRoom(count, room.get(limit)));
-            }
-        });
     }
 }

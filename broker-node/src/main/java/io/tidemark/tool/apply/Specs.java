@@ -91,13 +91,16 @@ final class Specs {
         return settings;
     }
 
-    /** @param notes receives a sentence for each field that has no effect */
-    static Definitions.User user(String name, YamlNode spec, String place, List<String> notes) {
+    /**
+     * @param secret may have the password, if the document names none
+     * @param notes receives a sentence for each field that has no effect
+     */
+    static Definitions.User user(String name, String secret, YamlNode spec, String place, List<String> notes) {
         Fields fields = Fields.of(spec, "authentication", "authorization", "quotas", "template");
         // The template only labels the Secret that Strimzi would make.
         fields.get("template")
                 .flatMap(template -> Fields.of(template, "secret").get("secret"))
-                .flatMap(secret -> Fields.of(secret, "metadata").get("metadata"))
+                .flatMap(ofSecret -> Fields.of(ofSecret, "metadata").get("metadata"))
                 .ifPresent(metadata -> Fields.of(metadata, "labels", "annotations"));
         Login login = Login.NONE;
         SecretKey password = null;
@@ -105,11 +108,10 @@ final class Specs {
             YamlNode authentication = fields.need("authentication");
             login = oneOf(Fields.of(authentication).need("type"), LOGINS);
             if (login == Login.PASSWORD) {
-                // Strimzi keeps a generated password in a Secret with the user's name.
                 password = Fields.of(authentication, "type", "password")
                         .get("password")
                         .map(Specs::secretKey)
-                        .orElse(new SecretKey(name, "password", true));
+                        .orElse(new SecretKey(secret, "password", true));
             } else if (Fields.of(authentication, "type", "validityDays", "renewalDays")
                             .all()
                             .size()

@@ -1,9 +1,11 @@
 package io.tidemark.tool.apply;
 
 import com.google.common.base.Joiner;
+import io.tidemark.config.SecretKeys;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.Ownership;
+import io.tidemark.model.metadata.Ownership.Kind;
 import io.tidemark.model.metadata.Ownership.Subject;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,10 +19,11 @@ public sealed interface Step {
         CLAIMS,
         /** Denials come before grants, and go after them, so that nobody is let in between. */
         DENIALS,
+        /** This comes before the next two, so that a policy sees the topic as it did in the trial. */
+        PARTITIONS,
         /** All settings change in one request, or a topic could lose records under a default that is not meant for it. */
         SETTINGS,
         REPLICAS,
-        PARTITIONS,
         /** Topics exist before their clients get rights, so that none is created automatically. */
         TOPICS,
         QUOTAS,
@@ -83,7 +86,7 @@ public sealed interface Step {
         }
     }
 
-    /** Creates a topic, and then adds its id to its mark. */
+    /** Creates a topic, which the controllers mark as made by this owner. */
     record CreateTopic(Subject subject, Definitions.Topic topic) implements Step {
         @Override
         public Phase phase() {
@@ -106,7 +109,8 @@ public sealed interface Step {
                             topic.replicas() == null
                                     ? "the default replicas"
                                     : Quantities.count(topic.replicas(), "replica"));
-            new TreeMap<>(topic.settings()).forEach((key, value) -> text.append(", " + key + "=" + value));
+            new TreeMap<>(topic.settings())
+                    .forEach((key, value) -> text.append(", " + key + "=" + SecretKeys.shownOfResource(key, value)));
             return text.toString();
         }
     }
@@ -179,7 +183,16 @@ public sealed interface Step {
 
         @Override
         public String words() {
-            return fromTo(key, from, to);
+            return fromTo(key, shown(from), shown(to));
+        }
+
+        private String shown(String value) {
+            if (value == null) {
+                return null;
+            }
+            return subject.kind() == Kind.DEFAULT
+                    ? SecretKeys.shown(key, value)
+                    : SecretKeys.shownOfResource(key, value);
         }
     }
 

@@ -25,6 +25,11 @@ record UserSteps(Subject subject, List<Acl> acls, ClusterState cluster) {
         return UserNames.isReserved(name) && !name.equals("ANONYMOUS");
     }
 
+    /** Returns the ACL as a document would have it. The cluster has one name, so a prefix makes no difference there. */
+    private static Acl plain(Acl acl) {
+        return AclRules.withPlainHost(acl.resourceType() == Acl.CLUSTER ? acl.on(Acl.LITERAL, acl.name()) : acl);
+    }
+
     private boolean hasPassword() {
         return cluster.passwords().contains(subject.name());
     }
@@ -49,7 +54,7 @@ record UserSteps(Subject subject, List<Acl> acls, ClusterState cluster) {
         } else if (wanted.login() == Definitions.Login.CERTIFICATE && !known) {
             steps.add(new Step.IssueCertificate(subject, wanted.name()));
         }
-        Set<Acl> present = acls.stream().map(AclRules::withPlainHost).collect(Collectors.toSet());
+        Set<Acl> present = acls.stream().map(UserSteps::plain).collect(Collectors.toSet());
         wanted.acls().forEach((acl, place) -> {
             if (!present.contains(acl)) {
                 steps.add(new Step.ChangeAcl(subject, Action.ADD, acl));
@@ -78,7 +83,7 @@ record UserSteps(Subject subject, List<Acl> acls, ClusterState cluster) {
     private List<Step> withOnly(Set<Acl> kept, Map<String, Double> wanted) {
         List<Step> steps = new ArrayList<>();
         acls.stream()
-                .filter(acl -> !kept.contains(AclRules.withPlainHost(acl)))
+                .filter(acl -> !kept.contains(plain(acl)))
                 .forEach(acl -> steps.add(new Step.ChangeAcl(subject, Action.REMOVE, acl)));
         for (String key : new TreeSet<>(Sets.union(quotas().keySet(), wanted.keySet()))) {
             if (!Objects.equals(quotas().get(key), wanted.get(key))) {

@@ -1,10 +1,16 @@
 package io.tidemark.tool.secure;
 
 import com.google.common.base.Splitter;
+import io.tidemark.common.json.Mappers;
 import io.tidemark.config.HostPort;
+import io.tidemark.model.metadata.ApplyOrder;
+import io.tidemark.model.metadata.ApplyView;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.model.metadata.Ownership;
 import io.tidemark.node.AclRules;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.KafkaAcls;
+import io.tidemark.node.OwnAdmin;
 import io.tidemark.node.ScramSecrets;
 import io.tidemark.node.UserNames;
 import io.tidemark.tls.SecretFile;
@@ -33,6 +39,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -147,13 +154,13 @@ final class Users {
     static String writeFiles(Keyring keyring, String name, boolean certificate) throws IOException {
         checkName(name);
         ClientFiles files = keyring.folder().user(name);
-        if (certificate && !hasValidCertificate(keyring, files)) {
+        if (certificate && name.equals(ADMIN)) {
+            throw new SecureException("admin is the super user, and logs in with its password");
+        } else if (certificate && !hasValidCertificate(keyring, files)) {
             keyring.issueToClient(name, KeyFolder.YEAR, files.key());
         } else if (!certificate && !files.hasPassword()) {
             throw new SecureException(
                     "there is no " + files.passwordFile() + "; run: " + ClusterCommand.of("user add " + name));
-        } else if (!certificate) {
-            Files.deleteIfExists(files.key());
         }
         files.write(Pem.of(keyring.secret().trusted()));
         return "the files for the clients of " + name + " are in " + files.folder();
@@ -244,6 +251,7 @@ final class Users {
                 .size();
         List<ScramMechanism> mechanisms = deletePassword(name);
         boolean limited = removeQuotas(names);
+        releaseFromFiles(names);
         ClientFiles files = folder.user(name);
         if (Files.exists(files.folder())) {
             files.delete();
@@ -282,6 +290,31 @@ final class Users {
         List<ScramMechanism> mechanisms = credentials().getOrDefault(name, List.of());
         mechanisms.forEach(mechanism -> alter(new UserScramCredentialDeletion(name, mechanism)));
         return mechanisms;
+    }
+
+    /** Removes the marks of {@code tidemark apply}, so that no prune deletes a later user of the same name. */
+    private void releaseFromFiles(List<String> users) throws IOException {
+        OwnAdmin own = new OwnAdmin(admin);
+        Map<String, String> marks;
+        try {
+            marks = Mappers.lenient()
+                    .readValue(Requests.answer(own.describe(OwnResource.APPLY)), ApplyView.class)
+                    .marks();
+        } catch (InvalidTopicException takenForATopic) {
+            // A broker of 0.5 answers so, and its cluster has no marks.
+            return;
+        }
+        List<ApplyOrder.Mark> rows = users.stream()
+                .map(user -> new Ownership.Subject(Ownership.Kind.USER, user).key())
+                .filter(marks::containsKey)
+                .map(key -> new ApplyOrder.Mark(key, marks.get(key), ""))
+                .toList();
+        if (!rows.isEmpty()) {
+            Requests.answer(own.order(
+                    OwnResource.APPLY,
+                    ApplyOrder.Marks.class.getSimpleName(),
+                    Mappers.lenient().valueToTree(new ApplyOrder.Marks(rows, false))));
+        }
     }
 
     /** Returns true if one of the users had a quota. */

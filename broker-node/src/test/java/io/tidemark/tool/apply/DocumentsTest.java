@@ -92,6 +92,9 @@ class DocumentsTest {
                 Arguments.of(topic("t", "config: {retention.ms: }"), "line 5: retention.ms must be one value"),
                 Arguments.of(topic("t", "").replace("spec:", "sepc:"), "line 5: unknown key sepc"),
                 Arguments.of(topic("t", "").replace("KafkaTopic", "KafkaTopics"), "line 2: the kind must be"),
+                Arguments.of(topic("t", "").replace("KafkaTopic", "KAFKATOPIC"), "line 2: the kind must be"),
+                Arguments.of(topic("t", "").replace("kafka.strimzi", "KAFKA.STRIMZI"), "line 2: the apiVersion"),
+                Arguments.of(topic("t", "partitions: {{ .Values.partitions }}"), "render it first"),
                 Arguments.of(topic("t", "").replace("/v1", "/v9"), "line 2: the apiVersion"),
                 Arguments.of(
                         topic("t", "") + topic("u", "topicName: t"),
@@ -149,6 +152,14 @@ class DocumentsTest {
                 documents);
 
         assertThat(documents.definitions().topics()).containsOnlyKeys("t", "u");
+    }
+
+    @Test
+    void passwordThatStrimziHasGeneratedIsFoundByTheStatus() throws IOException {
+        Documents documents = read(user("u", "authentication: {type: scram-sha-512}") + "status: {secret: kafka-u}\n"
+                + Yaml.secret("kafka-u", "kept"));
+
+        assertThat(new Passwords(documents, _ -> null, null).byUser()).containsEntry("u", "kept");
     }
 
     @Test

@@ -7,7 +7,9 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ApplyView;
 import io.tidemark.model.metadata.ClusterDefaults;
+import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.OwnResource.Standing;
+import io.tidemark.model.metadata.Ownership;
 import io.tidemark.model.metadata.Ownership.Subject;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,8 +29,12 @@ final class Model {
     final Map<String, Map<String, Double>> quotas = new HashMap<>();
     final Set<String> passwords = new HashSet<>();
     final Map<String, String> marks = new HashMap<>();
+    final Map<HeapLimit, Long> room = new HashMap<>();
     Standing operator = new Standing("User:root", true, false);
     private int ids;
+
+    /** The owner of the last plan. */
+    private String owner = "hand";
 
     ClusterState state() {
         return new ClusterState(
@@ -41,10 +47,11 @@ final class Model {
                 quotas,
                 passwords,
                 Set.of(),
-                new ApplyView(7, marks, Map.of(), Map.of(), List.of(), List.of(), Map.of(), operator, true, true));
+                new ApplyView(7, 3, marks, Map.of(), Map.of(), List.of(), List.of(), room, operator, true, true));
     }
 
     Plan plan(String yaml, String owner, boolean prune) {
+        this.owner = owner;
         return Planner.plan(Yaml.read(yaml).definitions(), state(), new Planner.Options(owner, prune, false));
     }
 
@@ -85,7 +92,7 @@ final class Model {
                         Objects.requireNonNullElse(wanted.partitions(), 1),
                         Objects.requireNonNullElse(wanted.replicas(), 3),
                         wanted.settings());
-                marks.compute(subject.key(), (_, mark) -> mark + " " + id);
+                marks.put(subject.key(), new Ownership(owner, true, id).stored());
             }
             case Step.DeleteTopic _ -> topics.remove(name);
             case Step.AddPartitions add ->

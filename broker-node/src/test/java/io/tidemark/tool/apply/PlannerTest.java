@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ApplyView.Use;
+import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.OwnResource.Standing;
 import java.util.List;
 import java.util.Random;
@@ -75,7 +76,11 @@ class PlannerTest {
                         acls(rules) + ", "
                                 + some(
                                         random,
-                                        "authentication: {type: " + any(random, "scram-sha-512", "tls", "tls-external")
+                                        "authentication: {type: "
+                                                + any(
+                                                        random,
+                                                        name.equals("a") ? "tls" : "scram-sha-512",
+                                                        "tls-external")
                                                 + "}",
                                         "quotas: {"
                                                 + some(
@@ -162,22 +167,13 @@ class PlannerTest {
         cluster.topics.remove("again");
         cluster.byHand(topic("again", ""));
 
-        assertThat(cluster.plan(NOTHING, "team", false).steps()).isEmpty();
+        assertThat(cluster.plan(NOTHING, "team", false).changes()).isEmpty();
         cluster.apply(NOTHING, "team", true);
 
         assertThat(cluster.topics).containsOnlyKeys("old", "of-streams", "theirs", "again");
         assertThat(cluster.acls).extracting(Acl::principal).containsExactly("User:ann");
         assertThat(cluster.passwords).isEmpty();
         assertThat(cluster.marks).containsOnlyKeys("topic:theirs");
-    }
-
-    @Test
-    void topicWhoseCreationWasInterruptedBeforeItsMarkGotTheIdStillCountsAsMade() {
-        cluster.apply(topic("t", ""), "team", false).marks.put("topic:t", "team made");
-
-        assertThat(cluster.plan(NOTHING, "team", true).changes()).isEmpty();
-        assertThat(cluster.apply(topic("t", ""), "team", false).apply(NOTHING, "team", true).topics)
-                .isEmpty();
     }
 
     @Test
@@ -250,6 +246,17 @@ class PlannerTest {
         assertThat(refusals)
                 .hasSize(lost == null ? 0 : 1)
                 .allMatch(text -> text.contains(lost + " ") && text.contains("own operator"));
+    }
+
+    @Test
+    void wholePlanMustFitIntoTheHeaps() {
+        cluster.byHand(topic("old", "partitions: 2, replicas: 1"));
+        cluster.room.put(HeapLimit.REPLICAS, 6L);
+
+        Plan plan = cluster.plan(
+                topic("old", "partitions: 3, replicas: 2") + topic("t", "partitions: 2, replicas: 2"), "team", false);
+
+        assertThat(plan.refusals()).singleElement().asString().contains("adds 7 replicas", "room for 6 more");
     }
 
     @Test

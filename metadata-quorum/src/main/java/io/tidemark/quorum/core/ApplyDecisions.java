@@ -18,8 +18,8 @@ final class ApplyDecisions {
     private ApplyDecisions() {}
 
     static Decision decide(ClusterImage image, QuorumCommand.Apply command, OutOfService outOfService) {
-        Cause cause = Causes.client(
-                command.order() instanceof ApplyOrder.Marks ? "MarkOwners" : "SetReplicas", command.client());
+        String kind = command.order() instanceof ApplyOrder.Marks ? "MarkOwners" : "SetReplicas";
+        Cause cause = Causes.client(command.order().trial() ? "TryPlan" : kind, command.client());
         if (image.level() < MetadataLevel.OWNERS) {
             return Decision.refused(
                     ErrorCode.INVALID_REQUEST, "'tidemark apply' needs metadata level " + MetadataLevel.OWNERS, cause);
@@ -55,6 +55,6 @@ final class ApplyDecisions {
             }
             records.add(new MetadataRecord.ConfigSet(ConfigResource.OWNERS, subject.key(), after));
         }
-        return Decision.of(records, new QuorumReply.Done(), cause);
+        return Decision.of(order.trial() ? List.of() : records, new QuorumReply.Done(), cause);
     }
 }

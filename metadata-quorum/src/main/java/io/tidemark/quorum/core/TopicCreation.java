@@ -11,12 +11,14 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
 import io.tidemark.model.metadata.MetadataRecord.TopicCreated;
+import io.tidemark.model.metadata.Ownership;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand.CreateTopics;
 import io.tidemark.model.metadata.QuorumCommand.NewTopic;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.Topics;
+import io.tidemark.model.metadata.Requester;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.core.StatelessChecks.TopicRows;
 import java.util.ArrayList;
@@ -62,10 +64,7 @@ final class TopicCreation {
             if (problem == null) {
                 problem = creation.problem(topic);
             }
-            results.add(
-                    problem != null
-                            ? problem.row(topic.name(), TopicId.ZERO)
-                            : creation.create(topic, command.validateOnly()));
+            results.add(problem != null ? problem.row(topic.name(), TopicId.ZERO) : creation.create(topic, command));
         }
         return Decision.of(
                 command.validateOnly() ? List.of() : creation.records,
@@ -118,7 +117,7 @@ final class TopicCreation {
                 name + "-" + topic.partitions().size());
     }
 
-    private Topics.Result create(NewTopic topic, boolean validateOnly) {
+    private Topics.Result create(NewTopic topic, CreateTopics command) {
         TopicId id = unusedId();
         int first = records.size();
         addTopic(topic.name(), id, topic.configs());
@@ -128,6 +127,10 @@ final class TopicCreation {
         placed(id, List.of(), count, replicationFactor, topic.assignment())
                 .forEach(state ->
                         records.add(new PartitionCreated(grows ? state.withPlacing(PlacementChoice.GROWING) : state)));
+        if (image.level() >= MetadataLevel.OWNERS) {
+            Ownership.ofNewTopic(Requester.parse(command.client()), topic.name(), id)
+                    .ifPresent(records::add);
+        }
         // Groups, transactions and queues must be able to begin in a cluster that is full.
         Problem full = PartitionGrowth.INTERNAL.contains(topic.name()) ? null : room.admit(records, first);
         if (full != null) {
@@ -136,7 +139,7 @@ final class TopicCreation {
         }
         names.claim(topic.name());
         return new Topics.Result(
-                topic.name(), validateOnly ? TopicId.ZERO : id, count, replicationFactor, ErrorCode.NONE, "");
+                topic.name(), command.validateOnly() ? TopicId.ZERO : id, count, replicationFactor, ErrorCode.NONE, "");
     }
 
     /** True if a topic whose creator names no number of replicas gets more than these as brokers join (R7.134). */

@@ -59,6 +59,7 @@ final class CauseWords {
             case "MoveReplicas" -> "the balancer " + cause.reason();
             case "Unpin" -> client(cause) + " left the placement to the balancer";
             case "MarkOwners" -> client(cause) + " noted what its files define";
+            case "TryPlan" -> client(cause) + " checked a plan, without a change";
             case "SetReplicas" -> client(cause) + " set the replication factor";
             case "DismissLosses" -> client(cause) + " dismissed notices of records that may be missing";
             case "RetireBroker" -> client(cause) + retirement(entry);

@@ -48,7 +48,7 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
     }
 
     private boolean concerns(MetadataRecord record, TopicNames names) {
-        if (record instanceof MetadataRecord.ConfigSet set) {
+        if (record instanceof MetadataRecord.ConfigSet set && topicOf(record) == null) {
             return partition < 0
                     && set.resource().type() == ConfigResource.Type.TOPIC
                     && names.isNamed(set.resource().name(), topic);
@@ -78,6 +78,9 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
     }
 
     static TopicId topicOf(MetadataRecord record) {
+        if (record instanceof MetadataRecord.ConfigSet set && set.resource().equals(ConfigResource.REPLICAS)) {
+            return set.value() == null ? null : TopicId.parse(set.key());
+        }
         if (record instanceof MetadataRecord.TopicCreated created) {
             return created.topicId();
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {

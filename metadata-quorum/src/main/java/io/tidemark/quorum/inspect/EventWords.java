@@ -49,7 +49,7 @@ final class EventWords {
         MetadataEntry.Cause cause = step.entry().cause();
         return switch (cause.kind()) {
             case "AllocateProducerIds", "NoOp", "SaveOffsets", "NoteBackup", "FinishRestore" -> null;
-            case "CommitPointers", "ForgetErased", "ReportHeap" -> null;
+            case "CommitPointers", "ForgetErased", "ReportHeap", "TryPlan" -> null;
             case "CreateTopics" -> topics(" created by ", true);
             case "DeleteTopics" -> topics(" deleted by ", false);
             case "RestoreTopic" -> topics(" restored by ", true);

@@ -6,9 +6,11 @@ import io.tidemark.model.codec.CommandCodec;
 import io.tidemark.model.metadata.ApplyOrder;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.Ownership;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.Requester;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -26,13 +28,15 @@ class ApplyDecisionsTest {
     }
 
     private QuorumReply mark(String before, String after) {
-        return order(new ApplyOrder.Marks(List.of(
-                new ApplyOrder.Mark("user:" + after.length(), "", "x made"),
-                new ApplyOrder.Mark("topic:t", before, after))));
+        return order(new ApplyOrder.Marks(
+                List.of(
+                        new ApplyOrder.Mark("user:" + after.length(), "", "x made"),
+                        new ApplyOrder.Mark("topic:t", before, after)),
+                false));
     }
 
     private QuorumReply replicas(int count, boolean trial) {
-        return order(new ApplyOrder.Replicas(Map.of("t", count), trial));
+        return order(new ApplyOrder.Replicas(Map.of("t", count), trial, Map.of()));
     }
 
     @Test
@@ -43,6 +47,18 @@ class ApplyDecisionsTest {
         assertThat(mark("a made", "nonsense")).isInstanceOf(QuorumReply.Refused.class);
 
         assertThat(c.image.configs(ConfigResource.OWNERS)).isEqualTo(Map.of("topic:t", "a made", "user:6", "x made"));
+    }
+
+    @Test
+    void topicOfAnApplyIsMarkedByTheEntryThatCreatesIt() {
+        for (String client : List.of(Ownership.clientId("team", "4f2a9c1"), "streams")) {
+            c.run(new QuorumCommand.CreateTopics(
+                    List.of(new QuorumCommand.NewTopic(client.substring(0, 1), 1, 1, List.of(), Map.of())),
+                    false,
+                    new Requester(client, "10.0.0.7", "User:ci").encoded()));
+        }
+
+        assertThat(c.image.configs(ConfigResource.OWNERS)).isEqualTo(Map.of("topic:t", "team made " + c.topicId("t")));
     }
 
     @Test

@@ -100,7 +100,7 @@ class ReplicaGrowthTest {
         found(5, Map.of(), Map.of());
         c.createTopic("t", List.of(List.of(1)), Map.of());
 
-        c.run(new QuorumCommand.Apply(new ApplyOrder.Replicas(Map.of("t", replicas), false), "test"));
+        c.run(new QuorumCommand.Apply(new ApplyOrder.Replicas(Map.of("t", replicas), false, Map.of()), "test"));
         assertThat(c.image.topic("t").growsTo(c.image)).contains(replicas);
         grow(() -> assertThat(state("t").pacedMove()).isEqualTo(MoveReason.REPAIR));
 

@@ -12,7 +12,9 @@ final class ApplyCodec {
     private ApplyCodec() {}
 
     static ApplyP of(QuorumCommand.Apply command) {
-        ApplyP.Builder builder = ApplyP.newBuilder().setClient(command.client());
+        ApplyP.Builder builder = ApplyP.newBuilder()
+                .setClient(command.client())
+                .setTrial(command.order().trial());
         switch (command.order()) {
             case ApplyOrder.Marks order ->
                 order.marks()
@@ -20,18 +22,19 @@ final class ApplyCodec {
                                 .setKey(mark.key())
                                 .setBefore(mark.before())
                                 .setAfter(mark.after())));
-            case ApplyOrder.Replicas order ->
-                builder.putAllReplicas(new TreeMap<>(order.topics())).setTrial(order.trial());
+            case ApplyOrder.Replicas order -> builder.putAllReplicas(new TreeMap<>(order.topics()));
         }
         return builder.build();
     }
 
     static QuorumCommand.Apply command(ApplyP stored) {
         ApplyOrder order = stored.getMarksCount() == 0
-                ? new ApplyOrder.Replicas(Map.copyOf(stored.getReplicasMap()), stored.getTrial())
-                : new ApplyOrder.Marks(stored.getMarksList().stream()
-                        .map(mark -> new ApplyOrder.Mark(mark.getKey(), mark.getBefore(), mark.getAfter()))
-                        .toList());
+                ? new ApplyOrder.Replicas(Map.copyOf(stored.getReplicasMap()), stored.getTrial(), Map.of())
+                : new ApplyOrder.Marks(
+                        stored.getMarksList().stream()
+                                .map(mark -> new ApplyOrder.Mark(mark.getKey(), mark.getBefore(), mark.getAfter()))
+                                .toList(),
+                        stored.getTrial());
         return new QuorumCommand.Apply(order, stored.getClient());
     }
 }

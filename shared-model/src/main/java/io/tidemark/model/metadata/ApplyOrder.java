@@ -8,8 +8,11 @@ public sealed interface ApplyOrder {
     /** The most rows in one order. */
     int MOST_ROWS = 2_000;
 
+    /** True if the order is only to be checked. */
+    boolean trial();
+
     /** Changes all of these {@link Ownership} marks, or none (R7.150). */
-    record Marks(List<Mark> marks) implements ApplyOrder {}
+    record Marks(List<Mark> marks, boolean trial) implements ApplyOrder {}
 
     /**
      * One row of {@link Marks}. An empty text stands for no mark.
@@ -21,7 +24,10 @@ public sealed interface ApplyOrder {
     /**
      * Gives each of these topics another replication factor (R7.151).
      *
-     * @param trial true to check the change only
+     * @param planned lets a policy judge the topics as the earlier steps of the plan will leave them; the controllers do not get it
      */
-    record Replicas(Map<String, Integer> topics, boolean trial) implements ApplyOrder {}
+    record Replicas(Map<String, Integer> topics, boolean trial, Map<String, Shape> planned) implements ApplyOrder {}
+
+    /** @param partitions 0 if they stay */
+    record Shape(int partitions, Map<String, String> settings) {}
 }

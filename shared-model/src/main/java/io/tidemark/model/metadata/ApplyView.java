@@ -6,6 +6,7 @@ import java.util.Map;
 /**
  * The facts for a plan of {@code tidemark apply} that Kafka's requests do not tell. It names only what the client may describe.
  *
+ * @param brokers the number of those that take new replicas
  * @param marks the stored {@link Ownership} marks, by their keys
  * @param growing the replication factors that the controllers are still working towards, by topic
  * @param undeletable says for each marked topic that could not be deleted and restored, why that is so
@@ -17,6 +18,7 @@ import java.util.Map;
  */
 public record ApplyView(
         int level,
+        int brokers,
         Map<String, String> marks,
         Map<String, Integer> growing,
         Map<String, String> undeletable,
@@ -28,7 +30,17 @@ public record ApplyView(
         boolean mayAlter) {
     /** Stands for a cluster that has no such view: Kafka, or a broker of release 0.5. */
     public static final ApplyView NONE = new ApplyView(
-            0, Map.of(), Map.of(), Map.of(), List.of(), List.of(), Map.of(), OwnResource.Standing.NO_AUTHORIZER, true, false);
+            0,
+            0,
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            List.of(),
+            List.of(),
+            Map.of(),
+            OwnResource.Standing.NO_AUTHORIZER,
+            true,
+            false);
 
     /** With this parameter, the resource describes as a list of {@link Salt}. */
     public static final String SALTS = "salts";

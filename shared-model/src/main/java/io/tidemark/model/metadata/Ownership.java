@@ -1,7 +1,9 @@
 package io.tidemark.model.metadata;
 
+import io.tidemark.model.TopicId;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -9,12 +11,14 @@ import java.util.regex.Pattern;
  * {@code tidemark apply} sets these marks, and deletes only what they show to be its own.
  *
  * @param made true if an apply of this owner has created the thing; false if it existed before
- * @param topicId keeps the mark from applying to a later topic of the same name; empty for the other kinds, and for a topic that
- *     is about to be created
+ * @param topicId keeps the mark from applying to a later topic of the same name; empty for the other kinds
  */
 public record Ownership(String owner, boolean made, String topicId) {
     /** The form of an owner's name, and of a commit's. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,99}");
+
+    private static final String CLIENT = "tidemark-apply owner=";
+    private static final Pattern OF_APPLY = Pattern.compile(CLIENT + "(" + NAME + ")(?: commit=.*)?");
 
     /** The kinds of things that files define. */
     public enum Kind {
@@ -61,6 +65,26 @@ public record Ownership(String owner, boolean made, String topicId) {
             throw new IllegalArgumentException("a mark is OWNER made|adopted [TOPIC_ID]");
         }
         return new Ownership(words[0], words[1].equals("made"), words.length > 2 ? words[2] : "");
+    }
+
+    /**
+     * Returns the client id of an apply. The metadata log and the audit log have it with every change.
+     *
+     * @param commit null for none
+     */
+    public static String clientId(String owner, String commit) {
+        return CLIENT + owner + (commit == null ? "" : " commit=" + commit);
+    }
+
+    /** Returns the record that marks a new topic, if an apply creates it. */
+    public static Optional<MetadataRecord> ofNewTopic(Requester creator, String name, TopicId id) {
+        Matcher apply = OF_APPLY.matcher(creator.clientId());
+        return apply.matches()
+                ? Optional.of(new MetadataRecord.ConfigSet(
+                        ConfigResource.OWNERS,
+                        new Subject(Kind.TOPIC, name).key(),
+                        new Ownership(apply.group(1), true, id.toString()).stored()))
+                : Optional.empty();
     }
 
     /** Returns the owner whose files define this topic. */

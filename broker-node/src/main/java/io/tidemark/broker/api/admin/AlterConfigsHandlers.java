@@ -2,6 +2,7 @@ package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.net.Call;
+import io.tidemark.common.defaults.TopicChecks;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
@@ -291,7 +292,7 @@ final class AlterConfigsHandlers {
                 topics.put(topicKey, value);
             }
         });
-        return TopicConfigs.problem(topics);
+        return TopicChecks.problem(topics);
     }
 
     private static void submit(TopicChange<ConfigChange> change, Wish wish, ConfigResource resource) {

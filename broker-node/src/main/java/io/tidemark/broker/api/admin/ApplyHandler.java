@@ -1,6 +1,5 @@
 package io.tidemark.broker.api.admin;
 
-import java.util.ArrayList;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import io.tidemark.broker.api.OwnHandler;
@@ -10,6 +9,7 @@ import io.tidemark.model.metadata.ApplyView;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.NodeHeap;
@@ -21,6 +21,7 @@ import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.ScramSecrets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
@@ -114,6 +115,7 @@ public record ApplyHandler(
         }
         return new ApplyView(
                 image.level(),
+                DefaultReplicas.allowed(image, Integer.MAX_VALUE),
                 marks,
                 growing,
                 undeletable,

@@ -97,7 +97,10 @@ public record PolicyGate(
             return asWhole(
                     command,
                     () -> replicas.topics().entrySet().stream()
-                            .map(row -> ofReplicas(row.getKey(), row.getValue()))
+                            .map(row -> ofReplicas(
+                                    row.getKey(),
+                                    row.getValue(),
+                                    replicas.planned().get(row.getKey())))
                             .filter(Objects::nonNull)
                             .findFirst()
                             .orElse(null));
@@ -196,12 +199,19 @@ public record PolicyGate(
                 : ofExisting(topic, topic.name(), growth.count());
     }
 
-    /** As with more partitions, only a topic that the policy accepts as it is can be refused. */
-    private String ofReplicas(String name, int replicas) {
+    /**
+     * As with more partitions, only a topic that the policy accepts as it is can be refused.
+     *
+     * @param planned null if nothing else changes
+     */
+    private String ofReplicas(String name, int replicas, ApplyOrder.Shape planned) {
         TopicState topic = images.get().topic(name);
-        return topic == null || ofExisting(topic, name, topic.partitions().size()) != null
-                ? null
-                : ofCopy(name, topic.partitions().size(), replicas, images.get().configs(ConfigResource.topic(name)));
+        if (topic == null || ofExisting(topic, name, topic.partitions().size()) != null) {
+            return null;
+        }
+        return planned == null
+                ? ofCopy(name, topic.partitions().size(), replicas, images.get().configs(ConfigResource.topic(name)))
+                : ofCopy(name, Math.max(topic.partitions().size(), planned.partitions()), replicas, planned.settings());
     }
 
     private String ofRestored(QuorumCommand.RestoreTopic restore) {

@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.admin;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import io.tidemark.common.defaults.TopicChecks;
 import io.tidemark.common.defaults.TopicTerms;
 import io.tidemark.config.TierConfig;
 import io.tidemark.config.TopicKeys;
@@ -11,10 +11,8 @@ import io.tidemark.model.metadata.ClusterDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.DefaultReplicas;
-import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Protection;
-import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.Tiering;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,21 +38,6 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * cluster-wide default, this broker's file or the safest of all files, and the default.
  */
 public final class TopicConfigs {
-    /** The keys that Kafka's classes do not know. The controllers validate their values. */
-    private static final Map<String, ConfigDef.Type> OURS = ImmutableMap.of(
-            "unclean.recovery.strategy",
-            ConfigDef.Type.STRING,
-            Protection.KEY,
-            ConfigDef.Type.BOOLEAN,
-            Deletion.RETENTION,
-            ConfigDef.Type.LONG,
-            RackSettings.MIN,
-            ConfigDef.Type.INT,
-            RackSettings.WAIVE,
-            ConfigDef.Type.LONG,
-            RackSettings.PREFERRED,
-            ConfigDef.Type.LIST);
-
     private static final String POLICY = TopicConfig.CLEANUP_POLICY_CONFIG;
 
     private final int brokerId;
@@ -83,38 +66,18 @@ public final class TopicConfigs {
     }
 
     /**
-     * Returns the problem of a topic's configuration, such as an unknown key or a value out of range, or null if there
-     * is none.
-     */
-    public static String problem(Map<String, String> configs) {
-        for (Map.Entry<String, String> config : configs.entrySet()) {
-            if (config.getValue() == null) {
-                return "no value for " + config.getKey();
-            }
-        }
-        try {
-            Map<String, String> kafkas = new HashMap<>(configs);
-            kafkas.keySet().removeAll(OURS.keySet());
-            LogConfig.validate(kafkas);
-            return null;
-        } catch (ConfigException | InvalidConfigurationException e) {
-            return e.getMessage();
-        }
-    }
-
-    /**
-     * Like {@link #problem(Map)}, and also applies Kafka's rules for the cold tier, which need this broker's store and
+     * Like {@link TopicChecks#problem}, and also applies Kafka's rules for the cold tier, which need this broker's store and
      * defaults. Unlike in Kafka, a compacted topic can be tiered.
      *
      * @param before empty for a new topic
      */
     String problem(String topic, Map<String, String> before, Map<String, String> after, ClusterImage image) {
-        String problem = problem(after);
+        String problem = TopicChecks.problem(after);
         if (problem != null || !Tiering.isIn(before) && !Tiering.isIn(after)) {
             return problem;
         }
         Map<String, String> defaults = defaults(image);
-        Map<String, String> kafkas = new HashMap<>(Maps.filterKeys(after, key -> !OURS.containsKey(key)));
+        Map<String, String> kafkas = new HashMap<>(Maps.filterKeys(after, key -> !TopicChecks.OURS.containsKey(key)));
         String usual = defaults.get(POLICY);
         if (!Tiering.isIn(after)
                 && (before.getOrDefault(POLICY, usual) + after.getOrDefault(POLICY, usual)).contains("compact")) {
@@ -172,7 +135,7 @@ public final class TopicConfigs {
             origins.add(new Origin(brokerKey(key), fallback, ConfigSource.DEFAULT_CONFIG));
             values.add(new Value(key, definition.type, TopicKeys.documentation(key), origins));
         }
-        Maps.filterKeys(OURS, key -> own.get(key) != null).forEach((key, type) -> {
+        Maps.filterKeys(TopicChecks.OURS, key -> own.get(key) != null).forEach((key, type) -> {
             List<Origin> origins = new ArrayList<>(List.of(new Origin(key, own.get(key), ConfigSource.TOPIC_CONFIG)));
             if (BrokerDefaults.brokerKey(key) != null && clusterDefault.containsKey(key)) {
                 origins.add(new Origin(key, clusterDefault.get(key), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG));

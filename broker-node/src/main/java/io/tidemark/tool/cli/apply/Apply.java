@@ -1,9 +1,10 @@
 package io.tidemark.tool.cli.apply;
 
-import io.tidemark.tool.apply.Step;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.Ownership;
 import io.tidemark.model.metadata.Ownership.Kind;
 import io.tidemark.tool.apply.Plan;
+import io.tidemark.tool.apply.Step;
 import io.tidemark.tool.cli.common.Cluster;
 import io.tidemark.tool.cli.common.Confirmation;
 import io.tidemark.tool.cli.common.Failure;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Option;
         name = "apply",
         description =
                 "Makes the topics, users and settings of a cluster match files of Strimzi's KafkaTopic and KafkaUser.",
-        footer = "%nExample: tidemark apply -f kafka/ --owner payments --commit 4f2a9c1 --prune")
+        footer =
+                "%nExit status: 0 applied, 1 an error or a refusal, 2 wrong usage or a missing --yes.%nExample: tidemark apply -f kafka/ --owner payments --commit 4f2a9c1 --prune")
 public final class Apply extends PlanCommand {
     @Option(
             names = "--commit",
@@ -44,10 +46,9 @@ public final class Apply extends PlanCommand {
         super.checkUsage();
     }
 
-    /** Both logs have the client's id with every change. */
     @Override
     protected Map<String, String> fixed() {
-        return Map.of("client.id", "tidemark-apply owner=" + owner() + (commit == null ? "" : " commit=" + commit));
+        return Map.of("client.id", Ownership.clientId(owner(), commit));
     }
 
     @Override
@@ -69,15 +70,15 @@ public final class Apply extends PlanCommand {
             plan.refusals().add("a comparison of passwords needs the right Alter on the cluster");
         }
         plan.all(Step.DeleteTopic.class).stream()
-                .filter(step -> reader.view().withoutDelete().contains(step.subject().name()))
+                .filter(step ->
+                        reader.view().withoutDelete().contains(step.subject().name()))
                 .forEach(step -> plan.refusals().add("--prune needs the right Delete on the " + step.subject()));
-        if (plan.refusals().isEmpty()) {
-            plan.refusals()
-                    .addAll(Changes.tryOut(cluster, plan, planned.files(), true).keySet());
-        }
+        plan.refusals()
+                .addAll(Changes.tryOut(cluster, plan, planned.files(), true).keySet());
         PlanReport report = PlanReport.of(cluster, planned);
         requireNoRefusal(report);
         terminal.print(json, report, report.lines());
+        terminal.out().flush();
         if (report.losing() > 0) {
             confirmation.require(terminal, List.of(report.summary()));
         }

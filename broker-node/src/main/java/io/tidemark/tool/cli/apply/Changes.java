@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Ownership;
 import io.tidemark.model.metadata.Ownership.Kind;
 import io.tidemark.model.metadata.Ownership.Subject;
+import io.tidemark.model.metadata.Protection;
 import io.tidemark.node.KafkaAcls;
 import io.tidemark.node.OwnAdmin;
 import io.tidemark.tool.apply.Definitions;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -86,7 +88,8 @@ final class Changes {
     static Map<String, KafkaException> tryOut(Cluster cluster, Plan plan, Definitions files, boolean ownOrders) {
         Changes changes = new Changes(cluster, plan, files, true);
         changes.settings();
-        if (ownOrders) {
+        if (ownOrders && !plan.changes().isEmpty()) {
+            changes.marks(plan.all(Step.Mark.class));
             changes.replicas();
         }
         changes.partitions();
@@ -145,10 +148,12 @@ final class Changes {
     private void marks(List<Step.Mark> steps) {
         Function<Ownership, String> stored = mark -> mark == null ? "" : mark.stored();
         for (List<Step.Mark> some : Lists.partition(steps, ROWS)) {
-            order(new ApplyOrder.Marks(some.stream()
-                    .map(step -> new ApplyOrder.Mark(
-                            step.subject().key(), stored.apply(step.before()), stored.apply(step.after())))
-                    .toList()));
+            order(new ApplyOrder.Marks(
+                    some.stream()
+                            .map(step -> new ApplyOrder.Mark(
+                                    step.subject().key(), stored.apply(step.before()), stored.apply(step.after())))
+                            .toList(),
+                    trial));
         }
     }
 
@@ -170,10 +175,30 @@ final class Changes {
         }
     }
 
+    /**
+     * A topic loses its protection only by a request that changes nothing else. The values that the protection has pinned go in a
+     * second one, which no trial can check.
+     */
     private void settings() {
+        List<Step.Configure> all = plan.all(Step.Configure.class);
+        Set<Subject> unprotected = all.stream()
+                .filter(step -> step.key().equals(Protection.KEY) && "true".equals(step.from()))
+                .map(Step::subject)
+                .collect(Collectors.toSet());
+        Map<Boolean, List<Step.Configure>> later = all.stream()
+                .collect(Collectors.partitioningBy(step -> unprotected.contains(step.subject())
+                        && step.to() == null
+                        && Protection.PINNED.contains(step.key())));
+        settings(later.get(false));
+        if (!trial && refusals.isEmpty()) {
+            settings(later.get(true));
+        }
+    }
+
+    private void settings(List<Step.Configure> steps) {
         Map<ConfigResource, Collection<AlterConfigOp>> edits = new LinkedHashMap<>();
         Map<ConfigResource, Subject> subjects = new HashMap<>();
-        for (Step.Configure step : plan.all(Step.Configure.class)) {
+        for (Step.Configure step : steps) {
             ConfigResource resource = switch (step.subject().kind()) {
                 case TOPIC ->
                     new ConfigResource(ConfigResource.Type.TOPIC, step.subject().name());
@@ -199,10 +224,16 @@ final class Changes {
 
     private void replicas() {
         for (List<Step.SetReplicas> some : Lists.partition(plan.all(Step.SetReplicas.class), ROWS)) {
-            order(new ApplyOrder.Replicas(
-                    some.stream()
-                            .collect(Collectors.toMap(step -> step.subject().name(), Step.SetReplicas::to)),
-                    trial));
+            Map<String, Integer> replicas = new HashMap<>();
+            Map<String, ApplyOrder.Shape> shapes = new HashMap<>();
+            for (Step.SetReplicas step : some) {
+                Definitions.Topic topic = files.topics().get(step.subject().name());
+                replicas.put(topic.name(), step.to());
+                shapes.put(
+                        topic.name(),
+                        new ApplyOrder.Shape(Objects.requireNonNullElse(topic.partitions(), 0), topic.settings()));
+            }
+            order(new ApplyOrder.Replicas(replicas, trial, trial ? shapes : Map.of()));
         }
     }
 
@@ -231,9 +262,6 @@ final class Changes {
                     new CreateTopicsOptions().validateOnly(trial));
             some.forEach(step ->
                     await(step.subject(), result.values().get(step.subject().name())));
-            if (!trial) {
-                noteIds(result);
-            }
         }
     }
 
@@ -243,25 +271,6 @@ final class Changes {
                         Optional.ofNullable(topic.partitions()),
                         Optional.ofNullable(topic.replicas()).map(Integer::shortValue))
                 .configs(topic.settings());
-    }
-
-    /** Completes the marks of the new topics, and takes back those of topics that somebody else has created first. */
-    private void noteIds(CreateTopicsResult result) {
-        List<Step.Mark> marks = new ArrayList<>();
-        result.values().forEach((name, answer) -> {
-            Subject subject = new Subject(Kind.TOPIC, name);
-            Ownership claimed = new Ownership(plan.owner(), true, "");
-            marks.add(new Step.Mark(
-                    subject,
-                    claimed,
-                    answer.isCompletedExceptionally()
-                            ? null
-                            : new Ownership(
-                                    plan.owner(),
-                                    true,
-                                    cluster.await(result.topicId(name)).toString())));
-        });
-        marks(marks);
     }
 
     /** Splits steps so that no request has too many partitions or rows. */

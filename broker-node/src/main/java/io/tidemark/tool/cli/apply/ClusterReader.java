@@ -86,6 +86,17 @@ final class ClusterReader {
         return otherQuotas;
     }
 
+    /** Returns the names of the topics that can be restored; none if this user may not list them. */
+    Set<String> deletedNames() throws IOException {
+        try {
+            return calls.deleted().stream()
+                    .map(OwnResource.DeletedTopic::name)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        } catch (AuthorizationException e) {
+            return Set.of();
+        }
+    }
+
     ClusterState everything() {
         Set<String> groups = cluster
                 .ifAllowed(cluster.admin
@@ -115,7 +126,7 @@ final class ClusterReader {
                 Sets.union(files.groups().keySet(), marked.get(Kind.GROUP)),
                 defaults,
                 !files.users().isEmpty() || marked.containsKey(Kind.USER),
-                view.mayAlter() && !passwords.isEmpty() ? otherPasswords(passwords) : Set.of());
+                passwords.isEmpty() ? Set.of() : otherPasswords(passwords));
     }
 
     private ClusterState read(
@@ -236,8 +247,16 @@ final class ClusterReader {
                         .toList());
     }
 
-    /** The broker compares fingerprints, so neither a password nor a stored key travels. */
+    /** Returns the users who lack the given password for SCRAM-SHA-512, or have another one for any mechanism. */
     private Set<String> otherPasswords(Map<String, String> passwords) throws IOException {
+        Set<String> lacking = Maps.filterValues(mechanisms(), all -> !all.contains(ScramMechanism.SCRAM_SHA_512))
+                .keySet();
+        return Sets.union(
+                Sets.intersection(passwords.keySet(), lacking), view.mayAlter() ? differing(passwords) : Set.of());
+    }
+
+    /** The broker compares fingerprints, so neither a password nor a stored key travels. */
+    private Set<String> differing(Map<String, String> passwords) throws IOException {
         List<String> proofs = Stream.of(calls.read(OwnResource.APPLY + "?" + ApplyView.SALTS + "=true", Salt[].class)
                         .orElseThrow())
                 .filter(salt -> passwords.containsKey(salt.user()))

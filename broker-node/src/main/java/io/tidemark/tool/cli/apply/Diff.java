@@ -3,6 +3,7 @@ package io.tidemark.tool.cli.apply;
 import io.tidemark.model.metadata.ApplyView;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.tool.apply.Plan;
+import io.tidemark.tool.apply.Prechecks;
 import io.tidemark.tool.cli.common.Cluster;
 import java.io.IOException;
 import java.util.List;
@@ -26,14 +27,22 @@ public final class Diff extends PlanCommand {
         Planned planned = plan(new ClusterReader(cluster));
         Plan plan = planned.plan();
         ApplyView view = planned.state().view();
-        if (plan.refusals().isEmpty()) {
-            Map<String, KafkaException> refused =
-                    Changes.tryOut(cluster, plan, planned.files(), view.level() >= MetadataLevel.OWNERS);
-            if (refused.values().removeIf(AuthorizationException.class::isInstance)) {
-                plan.notes().add("this user may not make all changes, so the cluster has not checked those");
+        Map<String, KafkaException> refused =
+                Changes.tryOut(cluster, plan, planned.files(), view.level() >= MetadataLevel.OWNERS);
+        if (refused.values().removeIf(AuthorizationException.class::isInstance)) {
+            plan.notes()
+                    .add(
+                            "this user may not make all changes, so the cluster has not checked those against its policies");
+            if (view.level() > 0) {
+                plan.refusals().addAll(Prechecks.of(plan, planned.files(), view));
             }
-            plan.refusals().addAll(refused.keySet());
         }
+        plan.refusals().addAll(refused.keySet());
+        planned.passwords().missing().forEach((user, sentence) -> {
+            if (!planned.state().passwords().contains(user)) {
+                plan.notes().add("apply needs what this command lacks: " + sentence);
+            }
+        });
         Set<String> uncompared = new TreeSet<>(planned.passwords().missing().keySet());
         if (!view.mayAlter()) {
             uncompared.addAll(planned.passwords().byUser().keySet());

@@ -36,6 +36,7 @@ import org.apache.kafka.common.KafkaFuture;
  */
 final class Logins {
     private static final String PASSWORD_FILE = "password";
+    private static final String KEY_FILE = "user.pem";
 
     private final Cluster cluster;
     private final ClusterReader reader;
@@ -80,6 +81,12 @@ final class Logins {
             if (!passwords.containsKey(name) && user.password().optional() && !hasFolder(name)) {
                 refusals.add(user.place() + ": there is no place for a generated password of " + name + "; "
                         + (folder == null ? "give --client-files DIR, " : "") + Passwords.remedy(user.password()));
+            }
+            if (secured != null
+                    && hasFolder(name)
+                    && Files.exists(folder.resolve(name).resolve(KEY_FILE))) {
+                refusals.add(user.place() + ": " + name + " has a certificate, and cannot have a password too; choose"
+                        + " another name, or first run: tidemark cluster user remove " + name);
             }
         }
         for (Step.IssueCertificate step : plan.all(Step.IssueCertificate.class)) {

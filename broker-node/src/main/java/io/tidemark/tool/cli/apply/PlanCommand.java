@@ -8,6 +8,7 @@ import io.tidemark.tool.apply.Documents;
 import io.tidemark.tool.apply.Passwords;
 import io.tidemark.tool.apply.Plan;
 import io.tidemark.tool.apply.Planner;
+import io.tidemark.tool.apply.Step;
 import io.tidemark.tool.cli.common.ClientCommand;
 import io.tidemark.tool.cli.common.Failure;
 import io.tidemark.tool.cli.common.Text;
@@ -98,7 +99,7 @@ abstract class PlanCommand extends ClientCommand {
         }
         if (documents.isEmpty()) {
             throw new Failure("there is no KafkaTopic, KafkaUser or ClusterSettings in " + String.join(", ", paths)
-                    + (documents.skipped().isEmpty() ? "" : "; skipped: " + documents.skipped()));
+                    + (documents.skipped().isEmpty() ? "" : "; " + PlanReport.words(documents.skipped())));
         }
     }
 
@@ -107,7 +108,30 @@ abstract class PlanCommand extends ClientCommand {
         ClusterState state = reader.forPlan(files, owner(), passwords.byUser());
         Plan plan = Planner.plan(files, state, new Planner.Options(owner(), prune, takeOver));
         plan.notes().addAll(documents.notes());
+        noteGeneratedPasswords(files, plan);
+        if (!plan.all(Step.CreateTopic.class).isEmpty() && state.view().level() > 0) {
+            reader.deletedNames().stream()
+                    .filter(name ->
+                            files.topics().containsKey(name) && !state.topics().containsKey(name))
+                    .forEach(name -> plan.notes()
+                            .add("the topic " + name
+                                    + " would begin empty; to keep the records of the deleted one, first run:"
+                                    + " tidemark topic restore " + name));
+        }
         return new Planned(files, documents.skipped(), passwords, reader, state, plan);
+    }
+
+    private void noteGeneratedPasswords(Definitions files, Plan plan) {
+        List<String> users = plan.in(Step.Phase.PASSWORDS, Step.ChangePassword.class).stream()
+                .map(step -> step.subject().name())
+                .filter(user -> !passwords.byUser().containsKey(user)
+                        && files.users().get(user).password().optional())
+                .toList();
+        if (!users.isEmpty()) {
+            plan.notes()
+                    .add("no password is given for " + String.join(", ", users)
+                            + ", so apply would generate one; clients that have a password need its Secret instead");
+        }
     }
 
     /** Prints a plan that has refusals, and ends the command. */

@@ -151,12 +151,15 @@ record PlanReport(
         }
         notes.forEach(note -> lines.add("note: " + note));
         if (!skipped.isEmpty()) {
-            lines.add("skipped: "
-                    + skipped.entrySet().stream()
-                            .map(kind -> kind.getValue() + " " + kind.getKey())
-                            .collect(Collectors.joining(", ")));
+            lines.add(words(skipped));
         }
         return lines;
+    }
+
+    static String words(Map<String, Integer> skipped) {
+        return skipped.entrySet().stream()
+                .map(kind -> kind.getValue() + " " + kind.getKey())
+                .collect(Collectors.joining(", ", "skipped: ", ""));
     }
 
     long losing() {

@@ -2,6 +2,7 @@ package io.tidemark.broker.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.defaults.TopicChecks;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.core.StatelessChecks;
@@ -124,7 +125,7 @@ class TopicRulesTest {
         List<String> controllers = new ArrayList<>();
         for (String value : VALUES) {
             Map<String, String> configs = Map.of(key, value);
-            if (TopicConfigs.problem(configs) == null) {
+            if (TopicChecks.problem(configs) == null) {
                 brokers.add(value);
             }
             if (controllersAccept(configs)) {
@@ -142,14 +143,14 @@ class TopicRulesTest {
     void bothValidateValuesTogether() {
         for (String most : List.of("5", " 10 ", "11")) {
             Map<String, String> configs = Map.of("min.compaction.lag.ms", "10", "max.compaction.lag.ms", most);
-            assertThat(controllersAccept(configs)).isEqualTo(TopicConfigs.problem(configs) == null);
+            assertThat(controllersAccept(configs)).isEqualTo(TopicChecks.problem(configs) == null);
         }
     }
 
     @Test
     void bothRefuseUnknownTopicKeys() {
         for (String key : List.of("", "log.retention.ms", "retention.msec", " retention.ms")) {
-            assertThat(TopicConfigs.problem(Map.of(key, "5"))).isNotNull();
+            assertThat(TopicChecks.problem(Map.of(key, "5"))).isNotNull();
             assertThat(controllersAccept(Map.of(key, "5"))).as(key).isFalse();
         }
     }

@@ -6,7 +6,6 @@ import static io.tidemark.tool.apply.Yaml.settings;
 import static io.tidemark.tool.apply.Yaml.topic;
 import static io.tidemark.tool.apply.Yaml.user;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.config.PolicyConfig;
 import io.tidemark.server.BrokerCluster;
@@ -20,8 +19,6 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
@@ -33,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs plans whose steps affect each other, and plans of operators with few rights. */
-@Tag("cluster")
+@Tag("long")
 class ApplyEdgesTest {
     private static final String SCRAM = "authentication: {type: scram-sha-512}, ";
 
@@ -112,7 +109,7 @@ class ApplyEdgesTest {
         shell.run(0, "produce unseen", "a");
         Shell platform = operator("platform", "allow All cluster x");
 
-        catchThrowable(() -> run(platform, 2, "apply --owner platform", settings("defaults: {log.retention.ms: 1}")));
+        run(platform, 2, "apply --owner platform", settings("defaults: {log.retention.ms: 1}"));
 
         assertThat(cluster.image().configs(io.tidemark.model.metadata.ConfigResource.CLUSTER_DEFAULT))
                 .doesNotContainKey("log.retention.ms");
@@ -122,12 +119,10 @@ class ApplyEdgesTest {
     void topicIsNotPrunedByAPlanThatAlsoEndsUndo() {
         run(0, "apply --owner undo", topic("undone", "partitions: 1"));
 
-        Throwable refused = catchThrowable(
-                () -> run(0, "apply --owner undo --prune -y", settings("defaults: {undo.retention.ms: 0}")));
-
-        if (refused == null) {
-            shell.run(0, "topic restore undone");
-        }
+        assertThat(run(1, "apply --owner undo --prune -y", settings("defaults: {undo.retention.ms: 0}"))
+                        .err())
+                .contains("may end undo");
+        assertThat(cluster.image().topic("undone")).isNotNull();
     }
 
     @Test
@@ -171,6 +166,7 @@ class ApplyEdgesTest {
         run(0, "apply --owner kept", topic("kept", "config: {deletion.protection: true}"));
 
         run(0, "apply --owner kept -y", topic("kept", "config: {deletion.protection: false}"));
+        run(0, "diff --owner kept", topic("kept", "config: {deletion.protection: false}"));
     }
 
     @Test
@@ -187,19 +183,9 @@ class ApplyEdgesTest {
 
     @Test
     void topicsWhoseNamesCollideChangeNothing() {
-        catchThrowable(() -> run(0, "apply --owner dots", topic("dots.a", "") + topic("dots_a", "")));
+        run(1, "apply --owner dots", topic("dots.a", "") + topic("dots_a", ""));
 
         assertThat(cluster.image().topic("dots.a") == null)
                 .isEqualTo(cluster.image().topic("dots_a") == null);
-    }
-
-    @Test
-    void lagShowsAPartitionWithoutACommittedOffset() throws Exception {
-        run(0, "apply --owner lag", topic("lag", "partitions: 2"));
-        admin.alterConsumerGroupOffsets("reader", Map.of(new TopicPartition("lag", 0), new OffsetAndMetadata(0)))
-                .all()
-                .get();
-
-        shell.run(0, "group lag reader");
     }
 }

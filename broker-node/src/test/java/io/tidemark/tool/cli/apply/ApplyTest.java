@@ -159,6 +159,7 @@ class ApplyTest {
         run(0, "apply --owner logs --prune -y", settings(""));
 
         assertThat(cluster.image().topic("logs")).isNull();
+        assertThat(run(1, "diff --owner logs", topic("logs", "")).out()).contains("tidemark topic restore logs");
         shell.run(0, "topic restore logs");
         assertThat(shell.values("logs")).hasSize(3);
     }
@@ -250,9 +251,14 @@ class ApplyTest {
         run(0, "apply --owner seen", topic("seen-old", ""));
         Shell reader = LoginCluster.login(cluster, "reader", "r");
 
-        assertThat(run(reader, 1, "diff --owner seen --prune", topic("seen-new", "")).out())
+        assertThat(run(reader, 1, "diff --owner seen --prune", topic("seen-new", ""))
+                        .out())
                 .contains("+ topic seen-new", "- topic seen-old", "has not checked");
-        assertThat(run(reader, 1, "apply --owner seen --prune -y", settings("")).err()).contains("needs the right Delete");
+        assertThat(run(reader, 2, "diff --owner seen", topic("seen-new", "replicas: 5, config: {retention.sm: 1}"))
+                        .err())
+                .contains("only 3 brokers", "retention.sm");
+        assertThat(run(reader, 1, "apply --owner seen --prune -y", settings("")).err())
+                .contains("needs the right Delete");
     }
 
     @Test

@@ -1,24 +1,24 @@
 package io.tidemark.tool.cli.apply;
 
-import java.util.ArrayList;
-import io.tidemark.node.ClientSettings;
-import java.nio.file.Files;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static io.tidemark.tool.apply.Yaml.acls;
 import static io.tidemark.tool.apply.Yaml.secret;
 import static io.tidemark.tool.apply.Yaml.user;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.node.ClientSettings;
 import io.tidemark.server.NodeClasses;
 import io.tidemark.server.ProcessCluster;
+import io.tidemark.tool.apply.Yaml;
 import io.tidemark.tool.backup.restore.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Applies the manual's example with the real command to the processes of a secured cluster, and tries each kind of login. */
 @Tag("long")
@@ -29,7 +29,8 @@ class FromGitTest {
     Path root;
 
     private ProcessCluster.Run tidemark(ProcessCluster cluster, String arguments) throws Exception {
-        List<String> words = new ArrayList<>(List.of(Path.of("../scripts/tidemark").toAbsolutePath().toString()));
+        List<String> words = new ArrayList<>(
+                List.of(Path.of("../scripts/tidemark").toAbsolutePath().toString()));
         words.addAll(List.of(arguments.split(" ")));
         words.addAll(List.of("--inventory", cluster.inventory.toString(), "--data", root + "/cluster"));
         Map<String, String> environment = new HashMap<>(NodeClasses.environment());
@@ -38,12 +39,14 @@ class FromGitTest {
     }
 
     private Shell as(String user) {
-        return new Shell(Map.copyOf(ClientSettings.read(root.resolve("cluster/security/users/" + user + "/" + user + ".properties"))));
+        return new Shell(Map.copyOf(
+                ClientSettings.read(root.resolve("cluster/security/users/" + user + "/" + user + ".properties"))));
     }
 
     @Test
     void clientsWorkAfterOneApplyAndBothLogsNameTheOwner() throws Exception {
-        String example = Files.readString(Path.of("../docs/operating/from-git.md")).split("```(yaml)?\n", -1)[1];
+        String example =
+                Files.readString(Path.of("../docs/operating/from-git.md")).split("```(yaml)?\n", -1)[1];
         String writer = acls("allow Write topic orders");
         Path file = Files.writeString(
                 root.resolve("shop.yaml"),
@@ -66,6 +69,12 @@ class FromGitTest {
             String audit = Files.readString(root.resolve("cluster/logs/node-1/audit.log"));
             assertThat(List.of(log, audit)).allMatch(text -> text.contains("owner=payments commit=4f2a9c1"));
             assertThat(applied.output() + log + audit).doesNotContain("quoted");
+            cluster.succeeds("user remove kiosk");
+            cluster.succeeds("user add kiosk");
+            Files.writeString(file, Yaml.settings(""));
+            assertThat(tidemark(cluster, "diff --prune" + files).output())
+                    .contains("- user shop")
+                    .doesNotContain("kiosk");
             Files.delete(file);
             assertThat(tidemark(cluster, "diff" + files).status()).isEqualTo(2);
         }
