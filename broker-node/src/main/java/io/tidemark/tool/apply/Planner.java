@@ -1,5 +1,7 @@
 package io.tidemark.tool.apply;
 
+import com.google.common.base.Joiner;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.tidemark.model.Quantities;
@@ -20,6 +22,9 @@ import java.util.TreeSet;
  * so what may be changed or deleted; {@link TopicSteps} and {@link UserSteps} compare single things.
  */
 public final class Planner {
+    /** A note names this many things. */
+    private static final int NAMED = 5;
+
     /**
      * @param prune true to delete what this owner has made, and the files no longer have
      * @param takeOver true to take what the files list from other owners
@@ -132,6 +137,7 @@ public final class Planner {
     }
 
     private void prune() {
+        List<Subject> unlisted = new ArrayList<>();
         for (String key : new TreeSet<>(cluster.view().marks().keySet())) {
             Subject subject = Subject.of(key);
             Ownership mark = markOf(subject);
@@ -151,8 +157,14 @@ public final class Planner {
                 }
                 plan.steps().add(new Step.Mark(subject, mark, null));
             } else if (mark.made()) {
-                plan.notes().add("the files no longer have the " + subject + "; --prune would delete it");
+                unlisted.add(subject);
             }
+        }
+        if (!unlisted.isEmpty()) {
+            plan.notes()
+                    .add("the files no longer have the " + Joiner.on(", ").join(Iterables.limit(unlisted, NAMED))
+                            + (unlisted.size() > NAMED ? " and " + (unlisted.size() - NAMED) + " more" : "")
+                            + "; --prune would delete " + (unlisted.size() == 1 ? "it" : "them"));
         }
     }
 
