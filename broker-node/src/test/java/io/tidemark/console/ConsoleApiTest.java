@@ -8,6 +8,8 @@ import com.google.common.collect.Lists;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.server.BrokerCluster;
 import io.tidemark.server.GroupClients;
+import io.tidemark.tool.apply.Yaml;
+import io.tidemark.tool.backup.restore.Shell;
 import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -53,6 +55,16 @@ class ConsoleApiTest {
 
     private static List<String> texts(List<JsonNode> records, String pointer) {
         return records.stream().map(record -> record.at(pointer).asText()).toList();
+    }
+
+    @Test
+    void topicNamesItsOwnerAndTheHistoryShowsNoMarkAsASetting() throws Exception {
+        Shell.of(cluster.brokers).run(0, "apply --owner payments -f -", Yaml.topic("filed", "partitions: 1"));
+        cluster.brokers.awaitSameMetadata();
+
+        assertThat(console.get("topics/filed").at("/topic/owner").asText()).isEqualTo("payments");
+        assertThat(console.get("topics/orders").at("/topic/owner").isTextual()).isFalse();
+        assertThat(console.get("state").path("settings").toString()).doesNotContain("topic:filed");
     }
 
     @Test

@@ -100,7 +100,9 @@ public final class User implements Sight {
         return switch (resource.type()) {
             case TOPIC -> rights.has(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, resource.name());
             case GROUP -> rights.has(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, resource.name());
-            case BROKER, CLIENT_METRICS, FILE -> rights.hasOnCluster(AclOperation.DESCRIBE_CONFIGS);
+            case BROKER, CLIENT_METRICS -> rights.hasOnCluster(AclOperation.DESCRIBE_CONFIGS);
+            // The marks of owners are no settings, and name topics and users that this user may not know.
+            case FILE -> !resource.equals(ConfigResource.OWNERS) && rights.hasOnCluster(AclOperation.DESCRIBE_CONFIGS);
         };
     }
 
