@@ -28,7 +28,12 @@ const LABELS = { ms: "Milliseconds, or a time such as 30m, 1.5h or 7d", bytes: "
 
 /** Warns before a change of a topic that `tidemark apply` defines. */
 export const FromFiles = ({ owner }) =>
-  owner && h(Notice, null, `The files of ${owner} define this topic. Change them too, or their next apply undoes this or fails.`);
+  owner &&
+  h(
+    Notice,
+    null,
+    `The files of ${owner} define this topic. Change them too, or their next apply undoes this or fails.`,
+  );
 
 function Edit({ path, topic, owner, setting }) {
   const act = ({ value, reset, confirm }) =>

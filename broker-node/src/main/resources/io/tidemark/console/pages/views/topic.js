@@ -149,7 +149,14 @@ function Tabbed({ name, tab = "partitions" }) {
   return [
     h(
       Title,
-      { name, parents: [["Topics", ["topics"]]], badges: row && [healthOfMany(row.partitions), row.owner && h(Badge, { tone: "plain" }, `from files of ${row.owner}`)] },
+      {
+        name,
+        parents: [["Topics", ["topics"]]],
+        badges: row && [
+          healthOfMany(row.partitions),
+          row.owner && h(Badge, { tone: "plain" }, `from files of ${row.owner}`),
+        ],
+      },
       mayWrite && h(WriteRecord, { topic: name }),
       mayGrow && !row.internal && h(AddPartitions, row),
       mayDelete && !row.internal && [h(EmptyTopic, row), h(DeleteTopic, { row })],
