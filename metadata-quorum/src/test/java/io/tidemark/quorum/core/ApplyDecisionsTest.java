@@ -36,7 +36,8 @@ class ApplyDecisionsTest {
     }
 
     private QuorumReply replicas(int count, boolean trial) {
-        return order(new ApplyOrder.Replicas(Map.of("t", count), trial, Map.of()));
+        return order(new ApplyOrder.Replicas(
+                Map.of("t", count), trial, Map.of("t", new ApplyOrder.Shape(2, Map.of("k", "v")))));
     }
 
     @Test

@@ -2,6 +2,9 @@ package io.tidemark.model.codec;
 
 import io.tidemark.model.codec.proto.ApplyP;
 import io.tidemark.model.codec.proto.OwnerMarkP;
+import io.tidemark.model.codec.proto.OwnerMarksP;
+import io.tidemark.model.codec.proto.PlannedTopicP;
+import io.tidemark.model.codec.proto.ReplicationFactorsP;
 import io.tidemark.model.metadata.ApplyOrder;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.Map;
@@ -17,24 +20,51 @@ final class ApplyCodec {
                 .setTrial(command.order().trial());
         switch (command.order()) {
             case ApplyOrder.Marks order ->
-                order.marks()
-                        .forEach(mark -> builder.addMarks(OwnerMarkP.newBuilder()
-                                .setKey(mark.key())
-                                .setBefore(mark.before())
-                                .setAfter(mark.after())));
-            case ApplyOrder.Replicas order -> builder.putAllReplicas(new TreeMap<>(order.topics()));
+                builder.setMarks(OwnerMarksP.newBuilder()
+                        .addAllMarks(order.marks().stream()
+                                .map(mark -> OwnerMarkP.newBuilder()
+                                        .setKey(mark.key())
+                                        .setBefore(mark.before())
+                                        .setAfter(mark.after())
+                                        .build())
+                                .toList()));
+            case ApplyOrder.Replicas order -> {
+                ReplicationFactorsP.Builder factors =
+                        ReplicationFactorsP.newBuilder().putAllTopics(new TreeMap<>(order.topics()));
+                new TreeMap<>(order.planned())
+                        .forEach((topic, shape) -> factors.putPlanned(
+                                topic,
+                                PlannedTopicP.newBuilder()
+                                        .setPartitions(shape.partitions())
+                                        .putAllSettings(new TreeMap<>(shape.settings()))
+                                        .build()));
+                builder.setReplicas(factors);
+            }
         }
         return builder.build();
     }
 
     static QuorumCommand.Apply command(ApplyP stored) {
-        ApplyOrder order = stored.getMarksCount() == 0
-                ? new ApplyOrder.Replicas(Map.copyOf(stored.getReplicasMap()), stored.getTrial(), Map.of())
-                : new ApplyOrder.Marks(
-                        stored.getMarksList().stream()
+        ApplyOrder order = switch (stored.getOrderCase()) {
+            case MARKS ->
+                new ApplyOrder.Marks(
+                        stored.getMarks().getMarksList().stream()
                                 .map(mark -> new ApplyOrder.Mark(mark.getKey(), mark.getBefore(), mark.getAfter()))
                                 .toList(),
                         stored.getTrial());
+            case REPLICAS -> {
+                Map<String, ApplyOrder.Shape> planned = new TreeMap<>();
+                stored.getReplicas()
+                        .getPlannedMap()
+                        .forEach((topic, shape) -> planned.put(
+                                topic,
+                                new ApplyOrder.Shape(shape.getPartitions(), Map.copyOf(shape.getSettingsMap()))));
+                yield new ApplyOrder.Replicas(
+                        Map.copyOf(stored.getReplicas().getTopicsMap()), stored.getTrial(), planned);
+            }
+            case ORDER_NOT_SET ->
+                throw new UnreadableException("an order of apply has a kind that this version does not know");
+        };
         return new QuorumCommand.Apply(order, stored.getClient());
     }
 }

@@ -24,10 +24,15 @@ public sealed interface ApplyOrder {
     /**
      * Gives each of these topics another replication factor (R7.151).
      *
-     * @param planned lets a policy judge the topics as the earlier steps of the plan will leave them; the controllers do not get it
+     * @param planned lets a policy judge the topics as the earlier steps of the plan will leave them; the controllers ignore it
      */
     record Replicas(Map<String, Integer> topics, boolean trial, Map<String, Shape> planned) implements ApplyOrder {}
 
     /** @param partitions 0 if they stay */
-    record Shape(int partitions, Map<String, String> settings) {}
+    record Shape(int partitions, Map<String, String> settings) {
+        @Override
+        public String toString() {
+            return "Shape[partitions=" + partitions + ", settings=" + Secret.hideValues(settings) + "]";
+        }
+    }
 }
