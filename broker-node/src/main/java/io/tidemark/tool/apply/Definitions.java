@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a set of files asks for. A {@code place} is the file and the line of a definition, for messages.
+ * Holds the topics, users and settings that a set of files defines. A {@code place} is the file and the line of a definition, for messages.
  *
  * @param topics by name
  * @param users by the name that Kafka's requests use, such as alice or CN=alice

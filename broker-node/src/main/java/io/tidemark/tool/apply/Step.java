@@ -38,7 +38,7 @@ public sealed interface Step {
         RELEASES
     }
 
-    /** What a step does to its subject, with the sign that a plan shows. */
+    /** A step adds, changes or removes its subject. A plan shows each action with its sign. */
     enum Action {
         ADD("+"),
         CHANGE("~"),

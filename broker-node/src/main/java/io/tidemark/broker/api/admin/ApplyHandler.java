@@ -59,7 +59,7 @@ public record ApplyHandler(
             OwnHandler.super.authorize(rights, AclOperation.DESCRIBE);
             return uses.apply(rights, List.copyOf(parameters.values()));
         }
-        // Whoever may compare a password may also replace it.
+        // A comparison can test guesses of a password, so it needs the right to replace that password.
         OwnHandler.super.authorize(rights, AclOperation.ALTER);
         return CompletableFuture.completedFuture(
                 parameters.containsKey(ApplyView.SALTS) ? salts(image) : withOtherPassword(image, parameters));
@@ -148,7 +148,7 @@ public record ApplyHandler(
         for (HeapLimit limit : HeapLimit.values()) {
             for (NodeHeap heap : limit.judges(heaps)) {
                 long used = image.heapUse().of(limit, heap.id());
-                room.merge(limit, Math.clamp(limit.most(heap) - used, 0, Integer.MAX_VALUE) + 0L, Long::sum);
+                room.merge(limit, (long) Math.clamp(limit.most(heap) - used, 0, Integer.MAX_VALUE), Long::sum);
             }
         }
         return room;

@@ -119,10 +119,11 @@ final class ClusterReader {
         });
         // A default can cost any topic its records.
         boolean defaults = files.defaults() != null || marked.containsKey(Kind.DEFAULT);
+        Set<String> existing = cluster.topicNames(false);
         return read(
                 defaults
-                        ? Sets.union(cluster.topicNames(false), files.topics().keySet())
-                        : Sets.union(files.topics().keySet(), marked.get(Kind.TOPIC)),
+                        ? existing
+                        : Sets.intersection(Sets.union(files.topics().keySet(), marked.get(Kind.TOPIC)), existing),
                 Sets.union(files.groups().keySet(), marked.get(Kind.GROUP)),
                 defaults,
                 !files.users().isEmpty() || marked.containsKey(Kind.USER),
@@ -155,8 +156,7 @@ final class ClusterReader {
         }
     }
 
-    private Map<String, ClusterState.Topic> topics(Set<String> names) {
-        Set<String> existing = Sets.intersection(names, cluster.topicNames(false));
+    private Map<String, ClusterState.Topic> topics(Set<String> existing) {
         cluster.topics(List.copyOf(existing)).forEach(topic -> described.put(topic.name(), topic));
         Map<String, Map<String, String>> settings =
                 settings(ConfigResource.Type.TOPIC, described.keySet(), ConfigSource.DYNAMIC_TOPIC_CONFIG);
