@@ -87,7 +87,8 @@ enum RackCost {
         return costs;
     }
 
-    private static boolean goesOn(PartitionState state, RackRule rule, List<Integer> left, boolean waives) {
+    /** True if the partition commits with these replicas, at once or after a waiver. */
+    static boolean goesOn(PartitionState state, RackRule rule, List<Integer> left, boolean waives) {
         return rule.isEnough(left, state.minIsr()) || waives && rule.applies() && left.size() >= needed(state);
     }
 }

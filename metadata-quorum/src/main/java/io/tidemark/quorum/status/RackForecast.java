@@ -57,6 +57,11 @@ public record RackForecast(List<Row> racks, List<String> notes) {
             List<Risk> risks,
             List<String> lines) {}
 
+    /** Returns about how long writes wait if they need a waiver. */
+    static long pauseMs(long waiveMs) {
+        return LongMath.saturatedAdd(FAILOVER_MS, Math.max(0, waiveMs));
+    }
+
     /** True if every node has a rack, and the loss of no rack loses a record or stops a write. */
     public boolean safe() {
         return notes.isEmpty() && racks.stream().allMatch(row -> row.risks().isEmpty());
@@ -142,7 +147,7 @@ public record RackForecast(List<Row> racks, List<String> notes) {
             }
             List<Integer> outside =
                     state.target().stream().filter(lost.negate()).toList();
-            long waitMs = LongMath.saturatedAdd(FAILOVER_MS, Math.max(0, waiveMs));
+            long waitMs = pauseMs(waiveMs);
             pauseAtWorstMs =
                     Math.max(pauseAtWorstMs, state.racks().withWaiver(0, 0).isLackedBy(outside) ? waitMs : FAILOVER_MS);
             if (state.isr().stream().anyMatch(lost)) {

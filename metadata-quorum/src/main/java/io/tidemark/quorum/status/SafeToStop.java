@@ -1,6 +1,8 @@
 package io.tidemark.quorum.status;
 
+import com.google.common.collect.Sets;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
@@ -21,7 +23,8 @@ import java.util.stream.Stream;
  * controllers can still make decisions.
  *
  * <p>A partition tolerates the stop of a broker if the remaining in-sync replicas are at least one, and enough for a commit
- * without a further waiver (RK1). Only replicas on live brokers and online disks count.
+ * without a further waiver (RK1). Only replicas on live brokers and online disks count. If all brokers of a rack stop
+ * together, a waiver counts as it does in the {@link RackForecast}, and the answer has the pause.
  * The quorum tolerates the stop of a controller if a majority of all members
  * remains that is live and has the log.
  *
@@ -38,8 +41,9 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
      * @param offline true if the partition would have no working leader; false if it would only refuse acks=all, or
      *     tolerates the stop
      * @param reason why the partition does not tolerate the stop; empty if it does
+     * @param pauseMs about how long its writes would wait for a waiver; 0 if they need none
      */
-    record Answer(Partition partition, List<Integer> left, boolean offline, String reason) {
+    record Answer(Partition partition, List<Integer> left, boolean offline, String reason, long pauseMs) {
         boolean safe() {
             return reason.isEmpty();
         }
@@ -53,6 +57,11 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
 
     boolean safe() {
         return reasons.isEmpty() && partitions.stream().allMatch(Answer::safe);
+    }
+
+    /** Returns the longest time for which writes would wait for a waiver. */
+    long pauseMs() {
+        return partitions.stream().mapToLong(Answer::pauseMs).max().orElse(0);
     }
 
     /** Partitions that do not tolerate the stop. */
@@ -93,6 +102,7 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
                 .filter(partition -> includesAny(partition.state().replicas(), brokers))
                 .map(partition ->
                         answer(partition, holders(status, partition, brokers), serving(status, partition, there)))
+                .map(answer -> withWaiver(answer, status.image(), brokers))
                 .toList();
         List<String> notes = new ArrayList<>();
         NodeAnswer.unread(status.nodes()).ifPresent(notes::add);
@@ -159,11 +169,37 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
                 .toList();
         if (brokers.isEmpty()) {
             // The repair of the disk may need this very stop.
-            return new Answer(partition, left, false, "");
+            return new Answer(partition, left, false, "", 0);
         }
         String offline = whyOffline(state, brokers, left, there);
         return new Answer(
-                partition, left, !offline.isEmpty(), offline.isEmpty() ? whyRefusing(state, brokers, left) : offline);
+                partition,
+                left,
+                !offline.isEmpty(),
+                offline.isEmpty() ? whyRefusing(state, brokers, left) : offline,
+                0);
+    }
+
+    /**
+     * Accepts the stop of whole racks if a waiver would follow. A part of a rack gets none, so that a rolling restart waits for
+     * the rest of its rack.
+     */
+    private static Answer withWaiver(Answer answer, ClusterImage image, List<Integer> brokers) {
+        PartitionState state = answer.partition().state();
+        if (answer.safe() || answer.offline() || !state.racks().applies()) {
+            return answer;
+        }
+        long waiveMs =
+                RackSettings.waiveMs(image, image.anyTopic(state.id().topicId()).name());
+        Set<String> lacking = Sets.difference(
+                Set.copyOf(state.racks().racksOf(state.replicas())),
+                Set.copyOf(state.racks().racksOf(answer.left())));
+        boolean whole = image.brokers().keySet().stream()
+                .filter(broker -> lacking.contains(image.racks().counted(broker)))
+                .allMatch(brokers::contains);
+        return whole && RackCost.goesOn(state, state.racks(), answer.left(), waiveMs != RackSettings.NEVER)
+                ? new Answer(answer.partition(), answer.left(), false, "", RackForecast.pauseMs(waiveMs))
+                : answer;
     }
 
     /** Returns why the partition would have no working leader; empty if it would have one, or needs other brokers. */

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.status;
 
+import io.tidemark.model.Quantities;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.PartitionText;
 import io.tidemark.quorum.status.SafeToStop.Answer;
@@ -35,7 +36,16 @@ final class SafeToStopText {
         if (answer.partitions().isEmpty()) {
             return "";
         }
-        if (answer.against().isEmpty()) {
+        if (answer.against().isEmpty() && answer.pauseMs() > 0) {
+            long pausing = answer.partitions().stream()
+                    .filter(one -> one.pauseMs() > 0)
+                    .count();
+            return ": no record is lost; writes pause for about " + Quantities.time(answer.pauseMs()) + " in " + pausing
+                    + " of "
+                    + answer.all()
+                    + " partitions, which then commit without that rack. docs/operating/sites.md has the steps"
+                    + " for a stop without a pause";
+        } else if (answer.against().isEmpty()) {
             return ": all " + (nodes == 1 ? "its" : "their") + " partitions stay available";
         }
         long offline = answer.against().stream().filter(Answer::offline).count();
@@ -61,6 +71,7 @@ final class SafeToStopText {
         root.put("node", nodes.get(0));
         root.put("nodes", nodes);
         root.put("safe", answer.safe());
+        root.put("pauseMs", answer.pauseMs());
         root.put("reasons", answer.reasons());
         root.put("notes", answer.notes());
         root.put(

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -20,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -100,6 +104,58 @@ class SafeToStopTest {
         assertThat(answer.partitions()).hasSize(1);
         assertThat(answer.safe()).isEqualTo(reason == null);
         assertThat(answer.partitions().get(0).reason()).contains(reason == null ? "" : reason);
+    }
+
+    /** Brokers 1 and 2 are in east, and 3 and 4 in west. The partition wants both racks. */
+    @ParameterizedTest
+    @CsvSource({
+        "1 2 3 4, 1 2 3 4, 10000, 1 2, true, 14000",
+        "1 2 3 4, 1 2 3 4, -1, 1 2, false, 0",
+        "1 2 3 4, 1 2 3 4, 10000, 1, true, 0",
+        "1 2 3 4, 2 3 4, 10000, 2, false, 0",
+        "1 2 3 4, 1 2 3, 10000, 1 2, false, 0",
+        "1 2 3, 1 2 3, 10000, 1 2, false, 0"
+    })
+    void onlyAWholeRackCountsOnAWaiverAndHasThePauseOfTheForecast(
+            String replicas, String isr, long waiveMs, String stopped, boolean safe, long pauseMs) {
+        PartitionId id = new PartitionId(new TopicId(1, 1), 0);
+        List<MetadataRecord> records =
+                new ArrayList<>(List.of(new MetadataRecord.LevelFinalized(MetadataLevel.LATEST)));
+        for (int broker = 1; broker <= 4; broker++) {
+            records.add(new MetadataRecord.BrokerRegistered(
+                    broker,
+                    1,
+                    "i" + broker,
+                    List.of("d" + broker),
+                    List.of(),
+                    broker <= 2 ? "east" : "west",
+                    "",
+                    1,
+                    1,
+                    true));
+            records.add(new MetadataRecord.BrokerUnfenced(broker, 1));
+        }
+        records.add(new MetadataRecord.TopicCreated("orders", id.topicId()));
+        records.add(new MetadataRecord.ConfigSet(ConfigResource.topic("orders"), RackSettings.MIN, "2"));
+        records.add(new MetadataRecord.ConfigSet(ConfigResource.topic("orders"), RackSettings.WAIVE, "" + waiveMs));
+        records.add(new MetadataRecord.PartitionCreated(PartitionState.created(id, ids(replicas), ids(isr), 3)));
+        ClusterImage image = ClusterImage.EMPTY.apply(
+                1,
+                new MetadataEntry(
+                        -1, 0, new MetadataEntry.Cause("test", -1, -1, "", ""), records, new QuorumReply.Done()));
+        SafeToStop answer = SafeToStop.brokers(
+                new ClusterStatus(
+                        List.of(), 101, image, List.of(new Partition("orders", image.partition(id))), List.of()),
+                ids(stopped));
+        assertThat(answer.safe()).isEqualTo(safe);
+        assertThat(answer.pauseMs()).isEqualTo(pauseMs);
+        if (stopped.equals("1 2") && isr.equals(replicas)) {
+            assertThat(RackForecast.of(image, image.topics().values(), Map.of())
+                            .racks()
+                            .getFirst()
+                            .now())
+                    .isEqualTo(new RackForecast.Outcome(false, !safe, pauseMs));
+        }
     }
 
     /** A hung leader serves nobody, however many other replicas are in sync. */
