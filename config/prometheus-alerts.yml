@@ -286,8 +286,8 @@ groups:
             {{ $labels.instance }} held other metadata than the majority of the controllers, and has replaced it.
             See docs/operating/controllers.md#a-node-holds-other-metadata
           description: >-
-            This is a fault of Tidemark or of the machine: report it with the node's log. tidemark metadata why shows
-            when it happened.
+            This is a fault of Tidemark or of the machine: report it with the node's log. tidemark metadata why
+            --entries shows when it happened.
 
       - alert: TidemarkMetadataError
         expr: max by (job) (kafka_controller_kafkacontroller_metadataerrorcount) > 0

@@ -35,7 +35,7 @@ public final class EmbeddedController implements Closeable {
         return node.image();
     }
 
-    /** Returns what {@code tidemark metadata why} prints for the cluster, and then for each of these topics. */
+    /** Returns what {@code tidemark metadata why --entries} prints for the cluster, and then for each of these topics. */
     public String history(Collection<String> topics) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, UTF_8);
@@ -46,6 +46,7 @@ public final class EmbeddedController implements Closeable {
                 false,
                 false,
                 "why",
+                "--entries",
                 "--dir",
                 directory.path().toString());
         for (String topic : topics) {
@@ -57,6 +58,7 @@ public final class EmbeddedController implements Closeable {
                     false,
                     false,
                     "why",
+                    "--entries",
                     "--dir",
                     directory.path().toString(),
                     "--",

@@ -126,6 +126,7 @@ class ConsoleAccessTest {
                             "mirrors",
                             "history",
                             "history/outline",
+                            "history/incidents",
                             "state",
                             "access",
                             "access/decision?principal=User:reader&resource=orders",

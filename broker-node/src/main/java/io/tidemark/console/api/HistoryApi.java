@@ -12,6 +12,7 @@ import io.tidemark.node.Moment;
 import io.tidemark.node.MonoClock;
 import io.tidemark.quorum.inspect.EventSearch;
 import io.tidemark.quorum.inspect.HistoryOutline;
+import io.tidemark.quorum.inspect.IncidentStory;
 import io.tidemark.quorum.inspect.Outage;
 import java.io.IOException;
 import java.time.ZonedDateTime;
@@ -52,6 +53,17 @@ record HistoryApi(Past past) {
             List<HistoryOutline.Turn> turns,
             long[] changes,
             List<Outage> outages) {}
+
+    /** @param read as in {@link Outline} */
+    record Incidents(double read, List<IncidentStory> incidents) {}
+
+    Incidents incidents(User user, Request request) {
+        EventSearch search = search(user, request);
+        long nowMs = user.image().timestampMs();
+        return past.use(reading -> new Incidents(
+                reading.incidents().advance(reading.window(), nowMs, within(past.sliderMoves() ? 0 : OUTLINE_MS)),
+                reading.incidents().stories(search.topic(), user, nowMs, search.zone())));
+    }
 
     EventSearch.Found events(User user, Request request) {
         EventSearch search = search(user, request);

@@ -105,6 +105,7 @@ public final class Routes {
         HistoryApi history = new HistoryApi(past);
         get("history", Kind.HISTORY, history::events);
         get("history/outline", Kind.HISTORY, history::outline);
+        get("history/incidents", Kind.HISTORY, history::incidents);
         get("state", Kind.HISTORY, new StateApi(past)::at);
 
         AccessApi access = new AccessApi(sources.kafka());

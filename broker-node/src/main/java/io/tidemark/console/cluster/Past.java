@@ -9,6 +9,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
 import io.tidemark.quorum.inspect.HistoryOutline;
 import io.tidemark.quorum.inspect.HistoryWindow;
+import io.tidemark.quorum.inspect.IncidentSearch;
 import io.tidemark.quorum.ratis.ControllerClient;
 import io.tidemark.quorum.ratis.LiveSource;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public final class Past implements AutoCloseable {
     private static final long TIMEOUT_MS = 5_000;
 
     /** The history of one controller. Others may have other gaps, so nothing is carried over to them. */
-    public record Reading(LiveSource source, HistoryWindow window, HistoryOutline outline) {}
+    public record Reading(LiveSource source, HistoryWindow window, HistoryOutline outline, IncidentSearch incidents) {}
 
     /** Work that reads the history. */
     public interface Use<T> {
@@ -78,7 +79,8 @@ public final class Past implements AutoCloseable {
     private void connect(QuorumVoter controller) throws IOException {
         LinkSettings link = backend.link();
         LiveSource source = LiveSource.ofBroker(controller, link.clusterId(), link.rpc(), link.identity(), TIMEOUT_MS);
-        reading = new Reading(source, new HistoryWindow(source, CACHE_BYTES), new HistoryOutline());
+        reading =
+                new Reading(source, new HistoryWindow(source, CACHE_BYTES), new HistoryOutline(), new IncidentSearch());
         behind = false;
     }
 

@@ -18,7 +18,10 @@ final class ClusterStory implements Story {
     private final TopicNames names = new TopicNames();
     private ClusterImage latest;
 
-    /** @param topic name or id; null for the whole cluster */
+    /**
+     * @param topic name or id; null for the whole cluster
+     * @param teller null if only the conclusion is wanted
+     */
     ClusterStory(String topic, Teller teller) {
         this.topic = topic;
         this.teller = teller;
@@ -37,7 +40,7 @@ final class ClusterStory implements Story {
 
     @Override
     public void gap(long first, long last) throws IOException {
-        if (latest != null) {
+        if (latest != null && teller != null) {
             teller.tell(new Sentence(first, latest.timestampMs(), Sentence.unknown(first, last), null, null, null));
         }
         latest = null;
@@ -45,6 +48,13 @@ final class ClusterStory implements Story {
 
     @Override
     public boolean step(Timeline.Step step) throws IOException {
+        if (teller == null) {
+            latest = step.known() ? step.after() : latest;
+            if (step.effective()) {
+                names.learn(step.entry());
+            }
+            return true;
+        }
         for (String change : quorum.meet(step.raw(), step.entry())) {
             if (topic == null && !tell(step, change)) {
                 return false;

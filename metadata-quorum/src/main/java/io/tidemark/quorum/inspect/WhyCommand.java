@@ -18,13 +18,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "why",
         header = "what happened and why, in the whole cluster, to a topic or to a partition",
-        description = "Shows what happened and why, one line for each event, and the present state: of the whole"
-                + " cluster with its controllers, of a topic, or of one partition.",
+        description =
+                "Tells the incidents of the cluster or of a topic: what failed, what it cost, and when it ended. For a"
+                        + " partition, and with --entries, it shows one line for each event. The last line has the present state.",
         footer = {
             "",
             "Examples:",
             "  tidemark metadata why --from 10:40 --to 10:45",
-            "  tidemark metadata why --from -5m",
+            "  tidemark metadata why --from -5m --entries",
             "  tidemark metadata why orders-3 --at 10:42",
             "  tidemark metadata why orders 3"
         })
@@ -47,10 +48,22 @@ final class WhyCommand implements Callable<Integer> {
     @Option(names = "--at", paramLabel = "POINT", description = "only this minute, second, day or index")
     private String at;
 
+    @Option(names = "--entries", description = "one line for each event, also of settings, topics and controllers")
+    private boolean entries;
+
+    @Option(names = "--incidents", description = "the incidents also with --json, which otherwise has the events")
+    private boolean incidentsAsked;
+
+    /** Null if the events are told. */
+    private Incidents incidents;
+
     private Named named;
     private Story story;
     private Point begin;
     private Point end;
+
+    /** The time of {@link #begin}. */
+    private long beginMs = Long.MIN_VALUE;
     /** The last event before the requested time. */
     private Story.Sentence earlier;
 
@@ -77,9 +90,13 @@ final class WhyCommand implements Callable<Integer> {
         }
         try (MetadataSource source = options.open(output)) {
             named = Named.in(source, topic, partition == null ? -1 : partition, false);
+            if (incidentsAsked && (entries || named.partition() >= 0)) {
+                throw options.usage("--incidents is for the cluster or a topic, and excludes --entries");
+            }
             if (named.partition() < 0) {
                 Timeline timeline = new Timeline(source, output::finding);
-                story = new ClusterStory(named.topic(), sentence -> tell(sentence, output));
+                incidents = incidentsAsked || !entries && !output.json() ? new Incidents() : null;
+                story = new ClusterStory(named.topic(), incidents == null ? sentence -> tell(sentence, output) : null);
                 return tell(timeline, output);
             }
             StoryReduction reduction = new StoryReduction(named.topic(), named.partition());
@@ -94,10 +111,14 @@ final class WhyCommand implements Callable<Integer> {
     }
 
     private int tell(Timeline timeline, Output output) throws IOException {
+        beginMs = begin != null && begin.isTime() ? begin.timeMs() : beginMs;
         timeline.run(
                 begin == null ? 0 : begin.isTime() ? timeline.before(begin.timeMs() - 1) : begin.index(),
                 end == null || end.isTime() ? Long.MAX_VALUE : end.index(),
                 until(output));
+        if (incidents != null) {
+            tellIncidents(output);
+        }
         return conclude(output);
     }
 
@@ -115,28 +136,71 @@ final class WhyCommand implements Callable<Integer> {
                     outage = ended.get();
                     tellOutage(step.raw().index(), output);
                 }
+                if (incidents != null && !over) {
+                    // Incidents are selected by their times.
+                    beginMs = begin != null && !begin.isTime() && step.raw().index() <= begin.index() && step.known()
+                            ? step.after().timestampMs()
+                            : beginMs;
+                    incidents.step(step);
+                }
                 return !over && story.step(step);
             }
 
             @Override
             public void known(ClusterImage image) throws IOException {
                 story.known(image);
+                if (incidents != null) {
+                    incidents.known(image);
+                }
             }
 
             @Override
             public void gap(long first, long last) throws IOException {
                 story.gap(first, last);
+                if (incidents != null) {
+                    output.remark("tidemark metadata: " + Story.Sentence.unknown(first, last));
+                }
             }
         };
     }
 
     /** An outage counts if any part of it lies in the requested time. */
     private void tellOutage(long index, Output output) {
-        if (begin == null || (begin.isTime() ? outage.toMs() >= begin.timeMs() : index >= begin.index())) {
+        if (incidents != null) {
+            incidents.outage(outage, index);
+        } else if (begin == null || (begin.isTime() ? outage.toMs() >= begin.timeMs() : index >= begin.index())) {
             told++;
             toldOutages++;
             String words = outage.words(output.moments().zone());
             print(new Story.Sentence(index, outage.fromMs(), words, null, null, null), output);
+        }
+    }
+
+    /** An incident counts if any part of it lies in the requested time. */
+    private void tellIncidents(Output output) {
+        String name = named.topic() == null ? null : story.names().inWords(named.topic());
+        for (Incident incident : incidents.all()) {
+            IncidentStory one = incident.over && incident.changedMs < beginMs
+                    ? null
+                    : IncidentStory.of(
+                            incident,
+                            name,
+                            _ -> true,
+                            incidents.nowMs(),
+                            output.moments().zone());
+            if (one == null) {
+                continue;
+            }
+            told++;
+            if (output.json()) {
+                Map<String, Object> row = row(one.index(), one.timeMs());
+                row.put("endMs", one.endMs());
+                row.put("lines", one.lines());
+                output.quick(Json.of(row));
+            } else {
+                print(new Story.Sentence(one.index(), one.timeMs(), one.lines().getFirst(), null, null, null), output);
+                one.lines().stream().skip(1).forEach(line -> output.quick(" ".repeat(13) + line));
+            }
         }
     }
 
@@ -166,11 +230,16 @@ final class WhyCommand implements Callable<Integer> {
                 + output.style().dim(" [" + sentence.index() + "]"));
     }
 
-    private String json(Story.Sentence sentence, String text) {
+    private static Map<String, Object> row(long index, long timeMs) {
         Map<String, Object> row = new LinkedHashMap<>();
-        row.put("index", sentence.index());
-        row.put("timestampMs", sentence.timeMs());
-        row.put("time", Instant.ofEpochMilli(sentence.timeMs()).toString());
+        row.put("index", index);
+        row.put("timestampMs", timeMs);
+        row.put("time", Instant.ofEpochMilli(timeMs).toString());
+        return row;
+    }
+
+    private String json(Story.Sentence sentence, String text) {
+        Map<String, Object> row = row(sentence.index(), sentence.timeMs());
         row.put("text", text);
         row.put("cause", sentence.cause() == null ? null : EntryJson.cause(sentence.cause(), story.names()));
         row.put("before", RecordFields.of(sentence.before()));
@@ -191,7 +260,10 @@ final class WhyCommand implements Callable<Integer> {
             output.quick(Json.of(row));
             return output.status();
         }
-        if (told == 0) {
+        if (incidents != null) {
+            output.quick((told == 0 ? "no incident; " : "")
+                    + "--entries shows each event, also of settings, topics and controllers");
+        } else if (told == 0) {
             output.quick("nothing happened in that time" + (earlier == null ? "" : "; the last event before it:"));
             if (earlier != null) {
                 print(earlier, output);

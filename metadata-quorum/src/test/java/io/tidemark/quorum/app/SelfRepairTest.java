@@ -34,6 +34,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -151,7 +152,7 @@ class SelfRepairTest {
                 .body();
     }
 
-    private String tool(String command, int id) {
+    private String tool(int id, String... command) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, UTF_8);
         int status = MetadataTool.run(
@@ -160,9 +161,8 @@ class SelfRepairTest {
                 out,
                 false,
                 false,
-                command,
-                "--dir",
-                folder(id).toString());
+                Stream.concat(Stream.of("--dir", folder(id).toString()), Stream.of(command))
+                        .toArray(String[]::new));
         assertThat(status).as(text.toString(UTF_8)).isZero();
         return text.toString(UTF_8);
     }
@@ -200,8 +200,8 @@ class SelfRepairTest {
         assertThat(page(id, "/warnings")).contains("held other metadata than the majority", "quorum.damaged");
         assertThat(page(id, "/metrics"))
                 .contains("tidemark_controller_metadatalog_repairs 1\n", "tidemark_controller_metadatalog_differs 0\n");
-        assertThat(tool("why", id)).contains("controller " + id + " held other metadata at index");
-        assertThat(tool("verify", id).contains("they agree again from entry")).isEqualTo(active);
+        assertThat(tool(id, "why", "--entries")).contains("controller " + id + " held other metadata at index");
+        assertThat(tool(id, "verify").contains("they agree again from entry")).isEqualTo(active);
     }
 
     @Test
@@ -226,7 +226,7 @@ class SelfRepairTest {
         nodes.remove(third).close();
         int id = inRole(false).get(0).nodeId();
         WrongRecords.EXTRA_RECORD.plantIn(inRole(false).get(0));
-        writeUntil("the note", () -> tool("why", id).contains("no majority decides"));
+        writeUntil("the note", () -> tool(id, "why", "--entries").contains("no majority decides"));
         assertThat(page(id, "/problems")).contains("no majority decides which is right");
         assertThat(page(id, "/metrics")).contains("tidemark_controller_metadatalog_differs 1\n");
         assertThat(nodes.values()).allMatch(node -> node.server().repairs() == 0);

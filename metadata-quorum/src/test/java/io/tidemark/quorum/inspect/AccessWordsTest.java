@@ -101,7 +101,7 @@ class AccessWordsTest {
     @Test
     void whyNamesThePrincipalAndTheChange() {
         String by = "User:admin with client cli (10.0.0.7) ";
-        assertThat(out("why"))
+        assertThat(out("why", "--entries"))
                 .contains(
                         "the history of the cluster begins; formatting set the password of admin (SCRAM-SHA-512)",
                         by + "created the ACL ALLOW User:bob READ from * on TOPIC PREFIXED ord; created the ACL",
@@ -153,6 +153,7 @@ class AccessWordsTest {
                 List.of("dump", "--raft"),
                 List.of("show"),
                 List.of("why"),
+                List.of("why", "--entries"),
                 List.of("verify"),
                 List.of("diff", 0, middle))) {
             all.append(out(command.toArray()));

@@ -62,9 +62,9 @@ class ClusterStoryTest {
     }
 
     private Tool why(Object... more) {
-        Object[] words = new Object[more.length + 3];
-        System.arraycopy(new Object[] {"why", "--dir", folder}, 0, words, 0, 3);
-        System.arraycopy(more, 0, words, 3, more.length);
+        Object[] words = new Object[more.length + 4];
+        System.arraycopy(new Object[] {"why", "--entries", "--dir", folder}, 0, words, 0, 4);
+        System.arraycopy(more, 0, words, 4, more.length);
         return Tool.run(words);
     }
 

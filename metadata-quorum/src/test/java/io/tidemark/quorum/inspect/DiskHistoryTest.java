@@ -122,7 +122,7 @@ class DiskHistoryTest {
         assertThat(run("why", "orders-1"))
                 .contains("replica 1 moves from /a to /b")
                 .doesNotContain("EIO");
-        assertThat(List.of(run("why"), run("why", "orders")))
+        assertThat(List.of(run("why", "--entries"), run("why", "orders", "--entries")))
                 .allSatisfy(story -> assertThat(story)
                         .contains("orders-1: replica 1 moves from /a to /b", "EIO", "orders-0: leader 2 again")
                         .doesNotContain("free space"));

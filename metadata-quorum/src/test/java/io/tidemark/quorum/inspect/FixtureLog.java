@@ -65,6 +65,9 @@ final class FixtureLog implements AutoCloseable {
     private long random = 1;
     private OutputStream segment;
 
+    /** The racks of the brokers that start from now on. */
+    Map<Integer, String> racks = Map.of();
+
     FixtureLog(Path directory) {
         this.directory = directory;
         this.current = directory
@@ -273,7 +276,7 @@ final class FixtureLog implements AutoCloseable {
                 incarnation,
                 List.of("directory-" + id),
                 List.of(new Endpoint("PLAINTEXT", "127.0.0.1", 9000 + id)),
-                "",
+                racks.getOrDefault(id, ""),
                 -1,
                 "boot",
                 true,

@@ -75,6 +75,7 @@ class MetadataExcerptTest {
         log.later(1_000).fence("no heartbeat", 1);
         excerpt(0, MetadataExcerpt.MOST_BYTES);
         tellsTheSame("why");
+        tellsTheSame("why", "--entries");
         tellsTheSame("why", "orders-0");
         tellsTheSame("show");
     }
@@ -90,7 +91,7 @@ class MetadataExcerptTest {
 
         tellsTheSame("show", "--at", fenced - 1);
         tellsTheSame("show", "--at", fenced);
-        assertThat(Tool.run("why", "--bundle", bundle).out())
+        assertThat(Tool.run("why", "--entries", "--bundle", bundle).out())
                 .contains("broker 1 lost", "earlier-0")
                 .doesNotContain("created");
     }

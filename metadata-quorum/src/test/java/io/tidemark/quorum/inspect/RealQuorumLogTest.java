@@ -220,7 +220,7 @@ class RealQuorumLogTest {
         int after = quorum.leader().nodeId();
         Awaitility.await("the take-over")
                 .atMost(QuorumHarness.PATIENCE)
-                .until(() -> live("why", "--from", "-1h")
+                .until(() -> live("why", "--entries", "--from", "-1h")
                         .out()
                         .contains("controller " + after + " takes over from controller " + before));
         String members = quorum.voters().stream().map(voter -> "" + voter.id()).collect(Collectors.joining(", "));

@@ -8,6 +8,7 @@ import { adjust, go, route } from "../parts/route.js";
 import { paging } from "../parts/table.js";
 import { UNKNOWN, ago, exactTime, quoted } from "../parts/words.js";
 import { Events, searchEvents, useEvents } from "./events.js";
+import { Incidents } from "./incidents.js";
 import { Moment } from "./moment.js";
 import { Timeline } from "./timeline.js";
 
@@ -164,6 +165,7 @@ function Travel({ filter }) {
         }),
       ),
     ),
+    !filter.partition && h(Incidents, { topic: filter.topic }),
     h(Command, {
       text: `metadata show${at && state.data ? ` --at ${pointOf(state.data)}` : ""}${filter.topic ? ` --topic=${quoted(filter.topic)}` : ""}${filter.partition ? ` --partition=${quoted(filter.partition)}` : ""}`,
     }),
