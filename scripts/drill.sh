@@ -9,7 +9,7 @@
 #   run    runs one drill, or a file of yours; the exit status is the verdict
 #   all    runs all drills one after the other, and prints a table
 #
-#   --report DIR     where the reports go: NAME.txt, NAME.json, NAME.html (target/drills)
+#   --report DIR     where the reports go: NAME.txt, NAME.json, NAME.html, NAME.xml (target/drills)
 #   --target kafka   runs the drill on Kafka 4.4.0 (fetched with Maven) with Kafka's defaults: a session of 9 s, G1
 #   --target kafka-equal  the same, with the session (2.5 s) and the memory options of Tidemark's nodes
 #   --secure         runs the drill on a cluster with TLS, logins and ACLs, as tidemark cluster secure creates it. Drills that
@@ -25,6 +25,15 @@
 #                    as by tidemark cluster (TIDEMARK_INVENTORY); the id confirms that you mean this cluster. The drill is
 #                    refused if safe-to-stop says no for one of its steps, unless you give --force. It undoes its
 #                    faults, deletes its topics and groups, and changes no disk
+#
+# These make a drill judge your own application too; docs/operating/your-application.md describes them:
+#   --app COMMAND    starts this program, with the cluster's address in TIDEMARK_BOOTSTRAP; may be repeated
+#   --watch REGEX    the application's topics, such as 'pay.*' (in a new cluster: all)
+#   --topic NAME:N   creates this topic with N partitions in a new cluster; may be repeated
+#   --id ID          key or header:NAME, which identifies a record, to find those that are stored twice
+#   --check COMMAND  runs at the end, with the faults as JSON on its input; its exit status is a part of the verdict
+#   --max-wait TIME  the most that a client may add to a failover (5s)
+#   --allow KINDS    findings that do not fail the drill, such as acks,idempotence
 #
 # A drill starts its own cluster in its own directory. It refuses steps that would destroy what it must keep: a majority
 # of the controllers, a replica in the ISR or ELR of each partition, and their data. When a drill ends, also with
@@ -52,6 +61,7 @@ force=
 secure=
 taken=()
 soak=()
+application=()
 usage_error() { echo "$(typed_name): $* (--help explains)" >&2; exit 2; }
 case ${1:-} in
   "") usage >&2; exit 2 ;;
@@ -85,6 +95,11 @@ while [[ $# -gt 0 ]]; do
       [[ $command == run || $1 == --seed ]] || usage_error "$1 is for: run everything"
       [[ ${2:-} =~ ^[0-9]{1,9}$ ]] || usage_error "$1 needs a number"
       soak+=("$1" "$2")
+      shift 2
+      ;;
+    --app | --watch | --topic | --id | --check | --max-wait | --allow)
+      [[ $command == run && $# -ge 2 ]] || usage_error "$1 needs a value, and is for: run"
+      application+=("$1=$2")
       shift 2
       ;;
     --secure) secure=$1; shift ;;
@@ -238,12 +253,13 @@ run_drill() {
   rm -rf "${work:?}/$name"
   mkdir -p "$work/$name" "$report"
   # If this run ends without a verdict, the report of an earlier one must not be taken for it.
-  rm -f "$report/$name$suffix".{txt,json,html}
+  rm -f "$report/$name$suffix".{txt,json,html,xml}
   # The clients' log, which is full of errors about stopped nodes, goes to a file beside the nodes' logs.
   "${runner[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
     "-Dtidemark.log.dir=$work/$name/cluster/logs/runner" -cp "$CLASS_PATH" io.tidemark.drill.run.DrillMain \
     --scripts "$(cd "$(dirname "$0")" && pwd -P)" --work "$work/$name" --report "$report" ${secure:+"$secure"} \
-    ${kafka[@]+"${kafka[@]}"} ${taken[@]+"${taken[@]}"} ${soak[@]+"${soak[@]}"} "$1" &
+    ${kafka[@]+"${kafka[@]}"} ${taken[@]+"${taken[@]}"} ${soak[@]+"${soak[@]}"} \
+    ${application[@]+"${application[@]}"} "$1" &
   # Runs in the background, because a shell in "wait" handles signals at once.
   client=$!
   wait "$client" || status=$?

@@ -99,6 +99,20 @@ public final class TidemarkCluster {
         return Integer.parseInt(call("waitingFaults"));
     }
 
+    /**
+     * Begins to watch the clients and groups of some topics. Call it before they start, and ask it for its findings at the end.
+     *
+     * @param topics a regular expression, such as {@code "pay.*"}
+     */
+    public Watch watch(String topics) {
+        return watch(topics, "");
+    }
+
+    /** @param recordId "key" or "header:NAME": what identifies a record, so that the watch finds those that are stored twice */
+    public Watch watch(String topics, String recordId) {
+        return new Watch(this, call("watch", topics, recordId));
+    }
+
     /** Returns the faults so far, and the controllers' decisions with their causes. A failed test prints this. */
     public String history() {
         return call("history");

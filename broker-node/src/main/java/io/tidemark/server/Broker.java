@@ -11,6 +11,7 @@ import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.disks.drive.HangingLoops;
 import io.tidemark.broker.health.rights.UseSurvey;
+import io.tidemark.broker.health.watch.Watches;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.LoopThreads;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -22,6 +23,7 @@ import io.tidemark.config.QuorumRpc;
 import io.tidemark.console.cluster.Backend;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.ClusterClock;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.LibraryLimits;
@@ -198,8 +200,11 @@ public final class Broker {
                 .features(new ClusterFeatures(
                         config.transactions().version(),
                         coordinators.shares().context().settings().version()));
-        parts.register(new Registry(apis, new OwnHandlers(), health, jobs, network.reception()));
-        this.endpoints = network.bind(quotas.around(interference.around(apis.build())));
+        OwnHandlers resources = new OwnHandlers();
+        parts.register(new Registry(apis, resources, health, jobs, network.reception()));
+        Watches watches = new Watches(broker.id(), broker.image());
+        resources.register(OwnResource.WATCH, watches);
+        this.endpoints = network.bind(quotas.around(watches.around(interference.around(apis.build()))));
     }
 
     private final class AsMember implements QuorumWiring.Member {

@@ -307,6 +307,8 @@ class ArchitectureTest {
                 .check(brokerClasses);
         uses("latency", "storage.log").check(brokerClasses);
         uses("health.rights", "net.relay", "security.access").check(brokerClasses);
+        uses("health.watch", "api", "net", "security.access", "partition.traffic", "storage.log")
+                .check(brokerClasses);
         uses("health.latency", "latency", "api", "net.relay", "security.access").check(brokerClasses);
         uses("health.hold", with(PARTITIONS, "net.relay", "coordinator.group", "coordinator.state"))
                 .check(brokerClasses);
@@ -466,6 +468,15 @@ class ArchitectureTest {
         noUse(pure, in("java.io", "java.net", "java.nio.file..", "org.apache.kafka.clients.."))
                 .check(brokerClasses);
         nothingImpureOfTheBasics(TOOL + "apply").check(brokerClasses);
+    }
+
+    @Test
+    void judgeOfApplicationsIsPure() {
+        noUse(
+                        in(TOOL + "watch.judge"),
+                        in(TOOL + "watch", "java.io", "java.net", "java.nio..", "org.apache.kafka.clients.."))
+                .check(brokerClasses);
+        nothingImpureOfTheBasics(TOOL + "watch.judge").check(brokerClasses);
     }
 
     @Test

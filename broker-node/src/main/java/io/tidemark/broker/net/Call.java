@@ -135,7 +135,7 @@ public interface Call extends Frame {
         respond(response);
     }
 
-    /** Lets one observer see the response, also if the client has left. Must be called before the handler receives the call. */
+    /** Lets an observer see the response, also if the client has left. Must be called before the handler receives the call. */
     default void beforeResponse(Consumer<AbstractResponse> observer) {}
 
     /** Completes the call without sending a byte (Produce with acks=0). Returns the same as {@link #respond}. */

@@ -202,7 +202,7 @@ final class ConnectionCall implements Call {
 
     @Override
     public void beforeResponse(Consumer<AbstractResponse> next) {
-        observer = next;
+        observer = observer.andThen(next);
     }
 
     @Override

@@ -15,6 +15,8 @@ import org.apache.kafka.common.record.internal.RecordsSend;
 public final class RegionRecords implements BaseRecords {
     private final List<RegionSource> regions;
     private final int bytes;
+    private long fromOffset;
+    private long toOffset;
 
     /** {@code regions} in order, less than 2 GiB together. */
     public RegionRecords(List<? extends RegionSource> regions) {
@@ -28,6 +30,20 @@ public final class RegionRecords implements BaseRecords {
 
     public static RegionRecords of(RegionSource region) {
         return new RegionRecords(List.of(region));
+    }
+
+    /** Notes the offset that the reader has asked for, and the one that follows these records. */
+    public void answers(long from, long to) {
+        fromOffset = from;
+        toOffset = to;
+    }
+
+    public long fromOffset() {
+        return fromOffset;
+    }
+
+    public long toOffset() {
+        return toOffset;
     }
 
     List<RegionSource> regions() {

@@ -175,7 +175,7 @@ final class RelayedCall implements Call {
 
     @Override
     public void beforeResponse(Consumer<AbstractResponse> next) {
-        observer = next;
+        observer = observer.andThen(next);
     }
 
     @Override

@@ -81,6 +81,13 @@ public enum Action {
     FILL_TABLE("fill-table", Nodes.NONE, "writes the keys of a table, and leaves a transaction open", "table"),
     ERASE_TABLE("erase-table", Nodes.NONE, "deletes half of its keys, aborts, and commits another one", "table"),
     READ_TABLE("read-table", Nodes.NONE, "lets its first replica lead, and reads it", "table"),
+    KILL_APP("kill-app", Nodes.NONE, "kill -9 of the application's programs, or of one", "app?"),
+    STOP_APP("stop-app", Nodes.NONE, "SIGTERM, and waits for their end", "app?"),
+    START_APP("start-app", Nodes.NONE, "starts those that do not run", "app?"),
+    RESTART_APP("restart-app", Nodes.NONE, "kill -9, then an immediate start", "app?"),
+    PAUSE_APP("pause-app", Nodes.NONE, "SIGSTOP", "app?"),
+    RESUME_APP("resume-app", Nodes.NONE, "SIGCONT", "app?"),
+    RUN("run", Nodes.NONE, "runs a command, and waits for its end", "command", "within?"),
     NOTE("note", Nodes.NEEDED, "only gives nodes a name, with as"),
     AWAIT("await", Nodes.NONE, "waits for a condition", "until", "partition?", "size?", "cause?", "within?");
 
@@ -136,6 +143,8 @@ public enum Action {
                 switch (this) {
                     case KILL, STOP, CUT_POWER -> START;
                     case PAUSE -> RESUME;
+                    case KILL_APP, STOP_APP -> START_APP;
+                    case PAUSE_APP -> RESUME_APP;
                     case FILL_DISK -> FREE_DISK;
                     case UNPLUG, CUT, IMPAIR -> PLUG;
                     case SLOW_DISK -> RESTORE_DISK;
@@ -204,6 +213,11 @@ public enum Action {
             case START_MIRROR, VERIFY_MIRROR, CUT_LINK, SWITCH, KILL_SOURCE, FORCE_SWITCH, REJOIN -> true;
             default -> false;
         };
+    }
+
+    /** True if the action needs an application, and leaves the cluster alone. */
+    public boolean isForApplication() {
+        return this == RUN || arguments.contains("app?");
     }
 
     public boolean isForTable() {

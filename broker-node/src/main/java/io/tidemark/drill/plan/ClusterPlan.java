@@ -58,5 +58,14 @@ public record ClusterPlan(
             assignment = List.copyOf(assignment);
             configs = Map.copyOf(configs);
         }
+
+        /** Returns the topic with the usual assignment, as if that many partitions came before its first. */
+        TopicPlan turned(Layout layout, int turns) {
+            return new TopicPlan(
+                    name,
+                    layout.assignment(
+                            turns, assignment.size(), assignment.getFirst().size()),
+                    configs);
+        }
     }
 }

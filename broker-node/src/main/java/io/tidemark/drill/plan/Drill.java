@@ -22,6 +22,7 @@ public record Drill(
         Optional<SourcePlan> source,
         Optional<TierPlan> tier,
         Optional<SoakPlan> soak,
+        Optional<ApplicationPlan> application,
         WorkloadPlan workload,
         Keeps keeps,
         List<Step> steps,
@@ -58,6 +59,24 @@ public record Drill(
             expected.putAll(kafkaBounds.byPartition().getOrDefault(partition, Map.of()));
         }
         return expected;
+    }
+
+    /**
+     * Returns the drill's topics, turned so that this broker leads the first partition. A step for its leader then also hits
+     * what else the broker leads. A drill that names brokers or their disks keeps its topics as they are.
+     */
+    public List<ClusterPlan.TopicPlan> topicsLedBy(int broker) {
+        Layout layout = cluster.layout();
+        boolean placed = !layout.brokers().contains(broker)
+                || !cluster.diskMb().isEmpty()
+                || !cluster.directories().isEmpty()
+                || steps.stream().anyMatch(Step::namesBrokers)
+                || !cluster.topics().stream().allMatch(topic -> topic.equals(topic.turned(layout, 0)));
+        return placed
+                ? cluster.topics()
+                : cluster.topics().stream()
+                        .map(topic -> topic.turned(layout, layout.brokers().indexOf(broker)))
+                        .toList();
     }
 
     /** True if the nodes need networks of their own. */

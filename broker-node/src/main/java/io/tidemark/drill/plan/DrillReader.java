@@ -16,11 +16,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
 
 /** Reads a drill from YAML; docs/reference/drill-files.md describes the format. Throws FileMistake with the line of the mistake. */
 public final class DrillReader {
     private static final int MOST_NODES = 9;
     private static final long MOST_DISTANCE_MS = 1_000;
+    private static final String PROBE = """
+            cluster: {topics: [{name: probe}]}
+            workload: {producers: [{name: probe, acks: all, rate: 50}]}
+            """;
 
     private DrillReader() {}
 
@@ -38,6 +43,11 @@ public final class DrillReader {
      * @param prefix for the names of the drill's topics
      */
     public static Drill read(String file, String text, Layout running, String prefix) {
+        return read(file, text, running, prefix, new ApplicationOptions());
+    }
+
+    /** @param prefix is left out in a cluster of the drill's own, unless an application may use the same names there */
+    public static Drill read(String file, String text, Layout running, String prefix, ApplicationOptions options) {
         YamlNode root = Variant.complete(file, YamlNode.parse(file, text));
         if (root.fields().containsKey("soak")) {
             return soak(root);
@@ -50,13 +60,20 @@ public final class DrillReader {
                 "source",
                 "tier",
                 "soak",
+                "application",
                 "workload",
                 "keeps",
                 "steps",
                 "length",
                 "expect",
                 "expect-on-kafka"));
-        ClusterPlan cluster = cluster(required(root, fields, "cluster"), running, prefix);
+        boolean hasApplication = options.areGiven() || fields.containsKey("application");
+        if (hasApplication) {
+            addProbe(file, fields);
+        }
+        ClusterPlan cluster =
+                cluster(required(root, fields, "cluster"), running, running != null || hasApplication ? prefix : "");
+        Optional<ApplicationPlan> application = options.read(fields.get("application"), cluster, running != null);
         Optional<SourcePlan> source = Optional.ofNullable(fields.get("source")).map(SourcePlan::read);
         boolean awaitsOffsets = source.filter(SourcePlan::appliesOffsetsLate).isPresent();
         WorkloadPlan workload = workload(required(root, fields, "workload"), cluster, awaitsOffsets);
@@ -67,9 +84,10 @@ public final class DrillReader {
                 source,
                 Optional.ofNullable(fields.get("tier")).map(TierPlan::read),
                 Optional.empty(),
+                application,
                 workload,
                 fields.containsKey("keeps") ? keeps(fields.get("keeps")) : Keeps.EVERYTHING,
-                new StepReader(cluster, workload).read(required(root, fields, "steps")),
+                new StepReader(cluster, workload, application).read(required(root, fields, "steps")),
                 required(root, fields, "length").durationMs(),
                 expectations(fields.get("expect"), cluster, workload),
                 expectations(fields.get("expect-on-kafka"), cluster, workload));
@@ -94,10 +112,21 @@ public final class DrillReader {
         Standalone.problem(drill)
                 .or(() -> SourcePlan.problem(drill))
                 .or(() -> TierPlan.problem(drill))
+                .or(() -> ApplicationPlan.problem(drill))
                 .ifPresent(problem -> {
                     throw fields.get("steps").wrong(problem);
                 });
         return drill;
+    }
+
+    /** A drill of an application needs no load of its own. It gets a small one, by which the cluster is judged. */
+    private static void addProbe(String file, Map<String, YamlNode> fields) {
+        Map<String, YamlNode> probe = YamlNode.parse(file, PROBE).fields();
+        YamlNode cluster = fields.getOrDefault("cluster", probe.get("cluster"));
+        Map<String, YamlNode> all = probe.get("cluster").fields();
+        all.putAll(cluster.fields());
+        fields.put("cluster", cluster.withFields(all));
+        fields.putIfAbsent("workload", probe.get("workload"));
     }
 
     private static Drill soak(YamlNode root) {
@@ -125,6 +154,7 @@ public final class DrillReader {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(SoakPlan.read(fields.get("soak"), layout)),
+                Optional.empty(),
                 new WorkloadPlan(List.of(), List.of(), List.of(), List.of(), List.of()),
                 Keeps.EVERYTHING,
                 List.of(),
@@ -198,7 +228,7 @@ public final class DrillReader {
         Map<Integer, Integer> directories = byBroker(fields.get("directories"), layout, 2, 9);
         List<TopicPlan> topics = new ArrayList<>();
         for (YamlNode topic : required(node, fields, "topics").items()) {
-            topics.add(topic(topic, layout, prefix));
+            topics.add(topic(topic, layout, prefix, false));
         }
         unique(node, topics.stream().map(TopicPlan::name).toList());
         if (topics.isEmpty()) {
@@ -243,11 +273,14 @@ public final class DrillReader {
         return numbers;
     }
 
-    private static TopicPlan topic(YamlNode node, Layout layout, String prefix) {
+    /** @param ofApplication true if the topic may have any name that Kafka allows */
+    static TopicPlan topic(YamlNode node, Layout layout, String prefix, boolean ofApplication) {
         int brokers = layout.brokers().size();
         Map<String, YamlNode> fields = node.fields(Set.of("name", "partitions", "replicas", "assignment", "configs"));
         YamlNode name = required(node, fields, "name");
-        if (!name.text().matches("[a-z0-9][a-z0-9-]{0,60}")) {
+        if (ofApplication && !Topic.isValid(name.text())) {
+            throw name.wrong("a topic's name may have only letters, digits, dots, underscores and hyphens");
+        } else if (!ofApplication && !name.text().matches("[a-z0-9][a-z0-9-]{0,60}")) {
             throw name.wrong("a topic's name may have only small letters, digits and hyphens");
         }
         List<List<Integer>> assignment = new ArrayList<>();
@@ -266,9 +299,7 @@ public final class DrillReader {
             int replicas = fields.containsKey("replicas")
                     ? (int) fields.get("replicas").number(1, brokers)
                     : Math.min(3, brokers);
-            for (int partition = 0; partition < partitions; partition++) {
-                assignment.add(layout.replicas(partition, replicas));
-            }
+            assignment.addAll(layout.assignment(0, partitions, replicas));
         }
         Map<String, String> configs =
                 fields.containsKey("configs") ? fields.get("configs").texts() : Map.of();
@@ -358,7 +389,7 @@ public final class DrillReader {
     }
 
     private static TopicPlan queue(YamlNode node, ClusterPlan cluster) {
-        TopicPlan topic = topic(node, cluster.layout(), cluster.prefix());
+        TopicPlan topic = topic(node, cluster.layout(), cluster.prefix(), false);
         if (topic.assignment().size() > 1) {
             throw node.wrong("a queue has one partition");
         }
@@ -366,7 +397,7 @@ public final class DrillReader {
     }
 
     private static TopicPlan table(YamlNode node, ClusterPlan cluster) {
-        TopicPlan topic = topic(node, cluster.layout(), cluster.prefix());
+        TopicPlan topic = topic(node, cluster.layout(), cluster.prefix(), false);
         if (topic.assignment().size() > 1 || topic.configs().containsKey("cleanup.policy")) {
             throw node.wrong("a table has one partition, and its cleanup.policy is always compact");
         }

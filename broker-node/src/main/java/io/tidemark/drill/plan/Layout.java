@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -42,9 +43,11 @@ public record Layout(List<Integer> brokers, List<Integer> controllers, Map<Strin
                 .orElse("");
     }
 
-    /** Returns the replicas of the partition with this number. Leaders take turns, and replicas are spread over racks. */
-    List<Integer> replicas(int partition, int count) {
-        return replicas(partition, count, List.of());
+    /** Returns the replicas of the partitions from {@code first} on. Leaders take turns, and replicas are spread over racks. */
+    List<List<Integer>> assignment(int first, int partitions, int replicas) {
+        return IntStream.range(first, first + partitions)
+                .mapToObj(partition -> replicas(partition, replicas, List.of()))
+                .toList();
     }
 
     /** @param takenRacks the racks of further replicas that the partition has already */

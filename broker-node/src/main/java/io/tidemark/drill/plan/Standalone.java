@@ -44,7 +44,10 @@ final class Standalone {
         }
         return drill.steps().stream()
                 .map(Step::action)
-                .filter(action -> !ACTIONS.contains(action) && !action.isForProcessor() && !action.isForTable())
+                .filter(action -> !ACTIONS.contains(action)
+                        && !action.isForProcessor()
+                        && !action.isForTable()
+                        && !action.isForApplication())
                 .findFirst()
                 .map(action -> action.key() + " is not possible with cluster.standalone");
     }

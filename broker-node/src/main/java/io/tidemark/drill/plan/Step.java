@@ -2,6 +2,7 @@ package io.tidemark.drill.plan;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One step of a drill.
@@ -58,6 +59,15 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
     /** Returns each of the words that name the step's nodes. */
     public List<String> nodeWords() {
         return node.isEmpty() ? List.of() : List.of(node.split(", "));
+    }
+
+    /** True if the step names nodes by their ids or places, and not only by their roles. */
+    boolean namesBrokers() {
+        return action == Action.REASSIGN
+                || nodeWords().stream()
+                        .map(words -> NodeWords.of(words, Set.of()))
+                        .anyMatch(words -> words != null
+                                && (words.kind() == NodeWords.Kind.ID || words.kind() == NodeWords.Kind.PLACE));
     }
 
     /** Returns an argument that the reader has checked to be present. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -21,9 +22,11 @@ final class StepReader {
 
     private final ClusterPlan cluster;
     private final WorkloadPlan workload;
+    private final Optional<ApplicationPlan> application;
     private final Set<String> names = new HashSet<>();
 
-    StepReader(ClusterPlan cluster, WorkloadPlan workload) {
+    StepReader(ClusterPlan cluster, WorkloadPlan workload, Optional<ApplicationPlan> application) {
+        this.application = application;
         this.cluster = cluster;
         this.workload = workload;
     }
@@ -64,6 +67,13 @@ final class StepReader {
         Action action = Action.of(key.text())
                 .orElseThrow(() -> key.wrong("unknown action " + key.text() + "; the actions are " + all()));
         checkNames(item, action, fields);
+        if (action.isForApplication()
+                && application
+                        .filter(plan -> action == Action.RUN || !plan.programs().isEmpty())
+                        .isEmpty()) {
+            throw item.wrong(action.key() + " needs "
+                    + (action == Action.RUN ? "an application" : "application.programs, or --app"));
+        }
         List<String> nodes = fields.containsKey("node") ? nodes(fields.get("node")) : List.of();
         String node = String.join(", ", nodes);
         if (action.takesNodes() == node.isEmpty()) {
@@ -71,7 +81,10 @@ final class StepReader {
         }
         Map<String, String> arguments = new HashMap<>();
         for (String name : action.allowed()) {
-            if (fields.containsKey(name)) {
+            if (action == Action.AWAIT && name.equals("partition") && fields.containsKey(name)) {
+                arguments.put(
+                        name, anyPartition(fields.get(name), fields.get(name).text()));
+            } else if (fields.containsKey(name)) {
                 arguments.put(name, argument(name, fields.get(name)));
             } else if (action.required().contains(name)) {
                 throw item.wrong(action.key() + " needs " + name);
@@ -254,7 +267,7 @@ final class StepReader {
         }
         switch (words.kind()) {
             case LEADER, FOLLOWER, FOLLOWERS, REPLICAS -> {
-                return node.text().replace(words.argument(), DrillReader.partition(node, words.argument(), cluster));
+                return node.text().replace(words.argument(), anyPartition(node, words.argument()));
             }
             case COORDINATOR -> {
                 return NodeWords.COORDINATOR_OF + processor(node, words.argument());
@@ -277,6 +290,13 @@ final class StepReader {
         return node.text();
     }
 
+    /** Returns the name of a partition of the drill or of the application. Steps only look at those of the application. */
+    private String anyPartition(YamlNode node, String name) {
+        boolean watched = !cluster.partitions().contains(cluster.prefix() + name)
+                && application.filter(plan -> plan.watches(name)).isPresent();
+        return watched ? name : DrillReader.partition(node, name, cluster);
+    }
+
     /** Returns the name in the cluster of the processor that the file calls {@code name}. */
     private String processor(YamlNode node, String name) {
         if (workload.processors().stream().noneMatch(plan -> plan.name().equals(cluster.prefix() + name))) {
@@ -289,6 +309,16 @@ final class StepReader {
         switch (name) {
             case "processor" -> {
                 return processor(value, value.text());
+            }
+            case "app" -> {
+                Set<String> programs = application.orElseThrow().programs().keySet();
+                return oneOf(value, programs.toArray(String[]::new));
+            }
+            case "command" -> {
+                if (value.exact().isBlank()) {
+                    throw value.wrong("the command is empty");
+                }
+                return value.exact();
             }
             case "table" -> {
                 String topic = cluster.prefix() + value.text();

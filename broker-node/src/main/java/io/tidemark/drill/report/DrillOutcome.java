@@ -25,6 +25,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param startMs when the load was running
  * @param endMs when the load ended
  * @param faults in the order of their start
+ * @param incidents as the metadata log tells them, with several lines each
+ * @param application empty if the drill has none, or could not judge it
  * @param partitions by name
  * @param found measured values; a measure without a value could not be taken
  * @param examples of violations, by measure
@@ -41,6 +43,8 @@ public record DrillOutcome(
         long endMs,
         List<Fault> faults,
         List<TakeOver> takeOvers,
+        List<RunRecord.Entry> incidents,
+        Optional<ApplicationOutcome> application,
         SortedMap<String, Partition> partitions,
         Map<Measure, Long> found,
         Map<Measure, List<String>> examples,
@@ -144,6 +148,7 @@ public record DrillOutcome(
     public boolean held() {
         return problems.isEmpty()
                 && acked > 0
+                && application.stream().allMatch(one -> one.failures().isEmpty())
                 && lines().stream().noneMatch(Line::failsTheDrill)
                 && linesByPartition().values().stream().flatMap(List::stream).noneMatch(Line::failsTheDrill);
     }

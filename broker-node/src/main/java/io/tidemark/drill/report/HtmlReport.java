@@ -27,7 +27,9 @@ public final class HtmlReport {
                 outcome.ackedOne(),
                 (outcome.endMs() - outcome.startMs()) / 1000.0));
         outcome.problems().forEach(problem -> page.add("<p class=\"verdict not\">" + escape(problem) + "</p>\n"));
+        outcome.application().ifPresent(application -> application(page, application));
         page.add("<h2>Timeline</h2>\n" + new TimelineSvg(outcome).draw());
+        page.events("Incidents", outcome.incidents());
         measures(page, outcome);
         page.events("Gaps in the timeline", gaps(outcome));
         page.journal();
@@ -40,6 +42,23 @@ public final class HtmlReport {
         page.drillFile();
         outcome.notes().forEach(note -> page.add("<p class=\"small\">" + escape(note) + "</p>\n"));
         return page.end();
+    }
+
+    private static void application(ReportPage page, ApplicationOutcome application) {
+        page.add("<h2>The application</h2>\n<table>\n");
+        application
+                .watch()
+                .findings()
+                .forEach(finding -> page.row(
+                        !application.fails(finding),
+                        cell(finding.kind().key() + (application.fails(finding) ? "" : " (allowed)")),
+                        cell(finding.seen(), List.of("remedy: " + finding.remedy()))));
+        if (application.checkPassed()) {
+            page.row(true, cell("check"), cell("has passed"));
+        }
+        application.rows().forEach(row -> page.row(true, cell(row.name()), cell(row.what(), row.figures())));
+        page.add("</table>\n");
+        application.watch().limits().forEach(limit -> page.add("<p class=\"small\">" + escape(limit) + "</p>\n"));
     }
 
     private static void measures(ReportPage page, DrillOutcome outcome) {

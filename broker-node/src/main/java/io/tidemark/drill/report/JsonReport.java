@@ -1,6 +1,9 @@
 package io.tidemark.drill.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
 import io.tidemark.common.json.Mappers;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
@@ -39,6 +42,8 @@ public final class JsonReport {
     public static String of(DrillOutcome outcome) {
         Map<String, Object> root = head(outcome.drill(), outcome.kafka(), outcome.held(), outcome.run());
         root.put("takeOvers", outcome.takeOvers());
+        root.put("incidents", outcome.incidents());
+        outcome.application().ifPresent(application -> root.put("application", application(application)));
         root.put("startMs", outcome.startMs());
         root.put("endMs", outcome.endMs());
         root.put("acked", outcome.acked());
@@ -58,6 +63,19 @@ public final class JsonReport {
         root.put("problems", outcome.problems());
         root.put("notes", outcome.notes());
         return write(root);
+    }
+
+    /** Returns the input of the user's check. */
+    public static String ofFaults(List<Fault> faults, long startMs, long endMs) {
+        return write(ImmutableMap.of(
+                "startMs", startMs, "endMs", endMs, "faults", Lists.transform(faults, JsonReport::fault)));
+    }
+
+    private static ObjectNode application(ApplicationOutcome application) {
+        ObjectNode row = Mappers.strict().valueToTree(application.watch());
+        row.putPOJO("allowed", new TreeSet<>(application.plan().allowed()));
+        row.putPOJO("faults", Lists.transform(application.faults(), JsonReport::fault));
+        return row.put("outputs", application.outputs());
     }
 
     static String write(Map<String, Object> root) {

@@ -16,7 +16,7 @@ final class ReportPage {
             .held { background: #1d7a46; } .not { background: #b3261e; }
             table { border-collapse: collapse; width: 100%; }
             td, th { text-align: left; padding: 0.3rem 0.8rem 0.3rem 0; border-bottom: 1px solid #e3e8ee;
-                     vertical-align: top; }
+                     vertical-align: top; white-space: pre-line; }
             .n { text-align: right; font-variant-numeric: tabular-nums; white-space: nowrap; width: 1%; }
             tr.bad td { color: #b3261e; font-weight: 600; }
             .small { color: #6b7885; font-size: 0.85rem; }

@@ -4,6 +4,7 @@ import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Silence;
 import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.report.DrillOutcome.Line;
+import io.tidemark.model.Quantities;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -56,6 +57,12 @@ public final class TextReport {
         }
         outcome.linesByPartition()
                 .forEach((name, lines) -> lines.forEach(line -> text.append(measure(line, "in " + name + " alone"))));
+        if (!outcome.incidents().isEmpty()) {
+            text.append("\nincidents:\n");
+            outcome.incidents()
+                    .forEach(one -> text.append(event(
+                            outcome, one.timeMs(), one.words().replace("\n", "\n" + " ".repeat(14)))));
+        }
         if (!outcome.takeOvers().isEmpty()) {
             text.append("\ntake-overs of controllers:\n");
             outcome.takeOvers().forEach(takeOver -> text.append(event(outcome, takeOver.timeMs(), takeOver.words())));
@@ -87,10 +94,30 @@ public final class TextReport {
                         seconds(partition.availability().fromMs() - outcome.startMs())
                                 .strip())));
         outcome.notes().forEach(note -> text.append("  note: ").append(note).append('\n'));
+        outcome.application().ifPresent(application -> text.append(application(application)));
         outcome.problems()
                 .forEach(problem -> text.append("  PROBLEM: ").append(problem).append('\n'));
         text.append('\n').append(summary(outcome)).append('\n');
         return text.toString();
+    }
+
+    private static String application(ApplicationOutcome application) {
+        StringBuilder text = new StringBuilder(
+                "\nthe application (the output of its programs is in " + application.outputs() + "):\n");
+        for (ApplicationOutcome.Row row : application.rows()) {
+            text.append("  " + row.name() + " " + row.what() + "\n");
+            examples(text, row.figures());
+        }
+        application.watch().limits().forEach(limit -> text.append("  note: " + limit + "\n"));
+        text.append('\n');
+        application
+                .watch()
+                .findings()
+                .forEach(finding -> text.append("  " + (application.fails(finding) ? "NOT " : "allowed ")
+                        + finding.kind().key() + ": " + finding.seen() + "\n        remedy: " + finding.remedy()
+                        + "\n"));
+        text.append(application.watch().findings().isEmpty() ? "  ok  the brokers saw no mistake\n" : "");
+        return text + (application.checkPassed() ? "  ok  the check has passed\n" : "");
     }
 
     /** Returns the outcome in one line. */
@@ -106,7 +133,12 @@ public final class TextReport {
                 outcome.found().getOrDefault(Measure.ACKS_ONE_LOST, 0L),
                 figure(outcome, Measure.UNAVAILABLE_MS),
                 figure(outcome, Measure.FULL_ISR_MS),
-                furtherMeasures(outcome) + missedAdvice(outcome));
+                furtherMeasures(outcome)
+                        + missedAdvice(outcome)
+                        + outcome.application()
+                                .map(one -> "  application: "
+                                        + Quantities.count(one.failures().size(), "finding"))
+                                .orElse(""));
     }
 
     private static String missedAdvice(DrillOutcome outcome) {

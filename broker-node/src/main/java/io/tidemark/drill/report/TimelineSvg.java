@@ -2,12 +2,14 @@ package io.tidemark.drill.report;
 
 import static io.tidemark.drill.report.ReportPage.escape;
 
+import com.google.common.base.Ascii;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.PartitionStateView;
 import io.tidemark.drill.judge.Silence;
 import io.tidemark.drill.judge.TakeOver;
 import io.tidemark.drill.report.DrillOutcome.Partition;
+import io.tidemark.tool.watch.judge.Wait;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +31,7 @@ final class TimelineSvg {
     private static final int CHART = 46;
     private static final int GAP = 12;
     private static final int BURST = 4;
+    private static final int MOST_CLIENTS = 30;
 
     /** The width of a letter at most, in the units of the picture. */
     private static final double LETTER = 6.5;
@@ -55,9 +58,12 @@ final class TimelineSvg {
     }
 
     String draw() {
-        int top = 18 + Math.max(1, outcome.faults().size()) * FAULT_ROW + GAP;
+        int top = 18 + Math.max(1, faults().size()) * FAULT_ROW + GAP;
         y = top;
         takeOvers();
+        outcome.application()
+                .ifPresent(application ->
+                        application.rows().stream().limit(MOST_CLIENTS).forEach(this::client));
         outcome.partitions().forEach(this::partition);
         int height = y + 40;
         StringBuilder page = new StringBuilder();
@@ -78,9 +84,40 @@ final class TimelineSvg {
         return page.append("</svg>\n").toString();
     }
 
+    private List<Fault> faults() {
+        return Stream.concat(
+                        outcome.faults().stream(),
+                        outcome.application().stream().flatMap(one -> one.faults().stream()))
+                .toList();
+    }
+
+    /** Draws a row for a client or a group of the application: its writes or commits, and its longest wait. */
+    private void client(ApplicationOutcome.Row row) {
+        svg.append(text(LEFT - 8, y + 12, "end", ACKS, Ascii.truncate(row.name(), (int) (LEFT / LETTER), "...")));
+        Wait wait = row.longestWait();
+        Arrays.stream(row.workMs())
+                .filter(ms -> ms >= from && ms <= to)
+                .map(ms -> Math.round(x(ms) / 2) * 2)
+                .distinct()
+                .forEach(at -> svg.append(rect(at, y + 2, 2, BROKER_ROW - 4, ACKS, 1)));
+        if (wait.lastedMs() > Silence.SHORTEST_MS && wait.toMs() > from) {
+            double left = x(wait.fromMs());
+            boolean fits = left < WIDTH * 0.7;
+            svg.append(rect(left, y + 2, x(wait.toMs()) - left, BROKER_ROW - 4, SILENT, 0.8))
+                    .append(text(
+                            fits ? left : x(wait.toMs()),
+                            y + BROKER_ROW + 9,
+                            fits ? "start" : "end",
+                            "#4a5866",
+                            "waited " + wait.words()));
+            y += GAP;
+        }
+        y += BROKER_ROW + 2;
+    }
+
     private void bands(StringBuilder page, int top) {
         int row = 18;
-        for (Fault fault : outcome.faults()) {
+        for (Fault fault : faults()) {
             double left = x(fault.startMs());
             double width = Math.max(2, x(fault.endMs()) - left);
             page.append(rect(left, row, width, y - row, FAULT, 0.08)).append(rect(left, row, width, 3, FAULT, 1));

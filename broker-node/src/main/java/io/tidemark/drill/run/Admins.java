@@ -60,14 +60,28 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  */
 final class Admins implements AutoCloseable {
     private static final int LIMIT_S = 60;
+    private static final int PATIENT_MS = 30_000;
 
     private final TimedAdmin admin;
     private volatile Runnable check = () -> {};
 
+    /** Leaves a broker that does not answer within a second, as it must while faults last. */
     Admins(String bootstrap) {
-        Map<String, Object> settings = TimedAdmin.impatient(bootstrap, 4_000);
+        this(TimedAdmin.impatient(bootstrap, 4_000), 10);
+    }
+
+    /** Returns a client for a healthy cluster on a busy machine. It waits as long as the other commands do. */
+    static Admins patient(String bootstrap) {
+        return new Admins(
+                new HashMap<>(Map.of(
+                        AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap,
+                        AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, PATIENT_MS)),
+                LIMIT_S);
+    }
+
+    private Admins(Map<String, Object> settings, int answerS) {
         settings.put(AdminClientConfig.CLIENT_ID_CONFIG, "drill");
-        admin = new TimedAdmin(ClientSettings.withLogin(settings), 10);
+        admin = new TimedAdmin(ClientSettings.withLogin(settings), answerS);
     }
 
     /**

@@ -322,7 +322,7 @@ final class ClusterMaker {
                     "the nodes " + absent
                             + " do not run or cannot be reached, and a drill needs all nodes at its start: nothing was changed");
         }
-        try (Admins admins = new Admins(cluster.bootstrap())) {
+        try (Admins admins = Admins.patient(cluster.bootstrap())) {
             String answered = admins.clusterId();
             if (!answered.equals(clusterId)) {
                 throw new DrillException("the cluster that answered is " + answered + " and not " + clusterId);

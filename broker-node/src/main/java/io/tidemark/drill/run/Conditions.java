@@ -1,5 +1,6 @@
 package io.tidemark.drill.run;
 
+import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -33,6 +35,7 @@ final class Conditions {
     private final List<TopicPartition> partitions;
     private final Map<TopicPartition, Integer> leadersBefore = new HashMap<>();
     private final Map<TopicPartition, Set<Integer>> targets = new HashMap<>();
+    private final Set<String> awaitedTopics = new HashSet<>();
     private volatile long firstStepMs = Long.MAX_VALUE;
 
     Conditions(String bootstrap, Admins admins, Load load, List<TopicPartition> partitions) {
@@ -61,6 +64,15 @@ final class Conditions {
         }
     }
 
+    /** Notes the topics whose leaders these steps wait for, which may be the application's. */
+    void expect(List<Step> steps) {
+        steps.stream()
+                .filter(step ->
+                        step.action() == Action.AWAIT && step.argument("until").equals("new-leader"))
+                .forEach(step -> awaitedTopics.add(
+                        FaultInjector.partition(step.argument("partition")).topic()));
+    }
+
     /** The flipped bits that await repaired waits for. */
     Rot rot() {
         return rot;
@@ -69,7 +81,8 @@ final class Conditions {
     /** Remembers the current leaders: await new-leader waits for another one. */
     void rememberLeaders() {
         try {
-            admins.glance(topics()).forEach((partition, view) -> leadersBefore.put(partition, view.leader()));
+            admins.glance(Sets.union(Set.copyOf(topics()), awaitedTopics))
+                    .forEach((partition, view) -> leadersBefore.put(partition, view.leader()));
         } catch (DrillException e) {
             // No broker answered in time, so the leaders known before stay.
         }
@@ -182,7 +195,7 @@ final class Conditions {
 
     private boolean looks(TopicPartition partition, java.util.function.Predicate<PartitionView> wanted) {
         try {
-            return wanted.test(admins.look(partition));
+            return Optional.ofNullable(admins.look(partition)).filter(wanted).isPresent();
         } catch (DrillException e) {
             // The broker is probably shutting down; the next request goes to another one.
             return false;

@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import io.tidemark.common.yaml.FileMistake;
 import io.tidemark.config.SavedText;
 import io.tidemark.drill.DrillException;
+import io.tidemark.drill.plan.ApplicationOptions;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
 import io.tidemark.drill.plan.Loops;
@@ -15,6 +16,7 @@ import io.tidemark.drill.report.SoakOutcome;
 import io.tidemark.drill.report.SoakPage;
 import io.tidemark.drill.report.SoakText;
 import io.tidemark.drill.report.TextReport;
+import io.tidemark.drill.report.XmlReport;
 import io.tidemark.node.ProcessStart;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -84,6 +87,9 @@ public final class DrillMain implements Callable<Integer> {
     @Option(names = "--seed", description = "chooses the brokers' event loops, and the faults of a soak")
     private Long seed;
 
+    @Mixin
+    private ApplicationOptions application = new ApplicationOptions();
+
     @Parameters(arity = "1..*", description = "drill files; only one to run")
     private List<Path> files;
 
@@ -120,7 +126,7 @@ public final class DrillMain implements Callable<Integer> {
                 return 0;
             }
             return run(files.get(0));
-        } catch (FileMistake e) {
+        } catch (FileMistake | ApplicationOptions.Mistake e) {
             return wrongUsage(e.getMessage());
         } catch (DrillException | KafkaException e) {
             System.err.println("drill: not run: " + e.getMessage());
@@ -154,13 +160,18 @@ public final class DrillMain implements Callable<Integer> {
                 out::println);
         ClusterMaker maker = new ClusterMaker(scripts, equal ? List.of("--equal") : List.of());
         DrillCluster cluster = clusterId == null ? null : maker.take(clusterId, inventory, data, work);
-        Drill drill = cluster == null
-                ? DrillReader.read(file.toString(), source)
-                : DrillReader.read(
-                        file.toString(),
-                        source,
-                        cluster.layout(),
-                        "drill-" + Long.toString(Instant.now().getEpochSecond(), Character.MAX_RADIX) + "-");
+        Drill drill = DrillReader.read(
+                file.toString(),
+                source,
+                cluster == null ? null : cluster.layout(),
+                "drill-" + Long.toString(Instant.now().getEpochSecond(), Character.MAX_RADIX) + "-",
+                application);
+        if (application.areGiven() && drill.soak().isPresent()) {
+            return wrongUsage("a soak has its own clients, and cannot have an application");
+        }
+        if (drill.application().isPresent() && kafka) {
+            return wrongUsage("only Tidemark's brokers can watch an application: leave out --target");
+        }
         if (drill.soak().isEmpty() && minutes != null) {
             return wrongUsage("--minutes is for a soak, such as everything");
         }
@@ -172,7 +183,7 @@ public final class DrillMain implements Callable<Integer> {
         out.println("== " + name);
         Files.createDirectories(report);
         // If this run ends without a verdict, the report of an earlier one must not be taken for it.
-        for (String kind : List.of(".txt", ".json", ".html")) {
+        for (String kind : List.of(".txt", ".json", ".html", ".xml")) {
             Files.deleteIfExists(report.resolve(name + kind));
         }
         long chosen = seed != null
@@ -218,7 +229,12 @@ public final class DrillMain implements Callable<Integer> {
         }
         DrillRun.checkFits(drill, cluster);
         StopGuard guard = cluster.isOwn() || force ? StopGuard.NONE : new StopGuard(cluster::objection);
-        DrillOutcome outcome = new DrillRun(drill, cluster, sites, store, guard, journal, maker, work).run();
+        DrillOutcome outcome;
+        try (ApplicationRun own = drill.application().isEmpty()
+                ? null
+                : new ApplicationRun(drill, cluster, work, report.resolve(name + "-app"), journal::tell)) {
+            outcome = new DrillRun(drill, cluster, sites, store, own, guard, journal, maker, work).run();
+        }
         breakdowns.check();
         Map<String, String> reports = Map.of(
                 ".txt",
@@ -226,7 +242,9 @@ public final class DrillMain implements Callable<Integer> {
                 ".json",
                 JsonReport.of(outcome) + "\n",
                 ".html",
-                HtmlReport.of(outcome));
+                HtmlReport.of(outcome),
+                ".xml",
+                XmlReport.of(outcome));
         return conclude(name, reports, TextReport.findings(outcome), outcome.held());
     }
 

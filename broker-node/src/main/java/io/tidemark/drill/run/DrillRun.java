@@ -21,7 +21,9 @@ import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.plan.Step;
+import io.tidemark.drill.report.ApplicationOutcome;
 import io.tidemark.drill.report.DrillOutcome;
+import io.tidemark.drill.report.RunRecord;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,6 +59,9 @@ final class DrillRun {
 
     private final MirrorSteps mirror;
 
+    /** Null unless the drill has one. */
+    private final ApplicationRun application;
+
     /** Null unless the drill has a tier. */
     private final TierSteps tier;
     /** Null unless the drill expects a measure that needs them. */
@@ -75,12 +81,14 @@ final class DrillRun {
     private long startMs;
     private long endMs;
     private String version;
+    private ApplicationOutcome ofApplication;
 
     DrillRun(
             Drill drill,
             DrillCluster cluster,
             Sites sites,
             DrillStore store,
+            ApplicationRun application,
             StopGuard guard,
             Journal journal,
             ClusterMaker maker,
@@ -88,6 +96,7 @@ final class DrillRun {
         this.drill = drill;
         this.cluster = cluster;
         this.sites = sites;
+        this.application = application;
         this.mirror = sites == null ? null : new MirrorSteps(sites, journal::tell);
         this.tier = store == null ? null : new TierSteps(drill, cluster, store, journal::tell);
         this.forecasts = !cluster.isKafka()
@@ -106,8 +115,9 @@ final class DrillRun {
     DrillOutcome run() {
         startMs = System.currentTimeMillis();
         try (Admins admins = new Admins(cluster.bootstrap());
+                Admins patient = Admins.patient(cluster.bootstrap());
                 Sampler sampler = new Sampler(cluster.bootstrap(), partitions)) {
-            admins.awaitBrokers(cluster.brokers().size());
+            patient.awaitBrokers(cluster.brokers().size());
             version = cluster.version();
             String present = new Tending(cluster, admins).prepare(drill.steps());
             Load load = new Load(
@@ -127,7 +137,7 @@ final class DrillRun {
             // that provided its directory.
             Thread repair = new Thread(() -> repair(injector, load));
             if (!cluster.isOwn()) {
-                admins.refuseExisting(topics());
+                patient.refuseExisting(topics());
                 Runtime.getRuntime().addShutdownHook(repair);
             }
             if (cluster.isOwn() && drill.workload().consumers().stream().anyMatch(plan -> plan.members() > 0)) {
@@ -137,10 +147,16 @@ final class DrillRun {
             if (tier != null) {
                 tier.prepare();
             }
+            List<TopicPlan> ofLoad = application == null
+                    ? drill.cluster().topics()
+                    : application
+                            .start(patient)
+                            .map(drill::topicsLedBy)
+                            .orElse(drill.cluster().topics());
             if (sites == null) {
-                for (TopicPlan topic : topicPlans()) {
+                for (TopicPlan topic : topicPlans(ofLoad)) {
                     journal.tell("creating topic " + topic.name() + " on the brokers " + topic.assignment());
-                    admins.create(topic, cluster.isOwn(), made);
+                    patient.create(topic, cluster.isOwn(), made);
                 }
                 conditions.awaitAgreedFullIsr(present, SETTLE_S);
             } else {
@@ -151,7 +167,7 @@ final class DrillRun {
             load.processors().start();
             if (guard != StopGuard.NONE) {
                 journal.tell("asking safe-to-stop for each step");
-                guard.rehearse(drill.steps(), new NodeFinder(cluster, admins)::find);
+                guard.rehearse(drill.steps(), new NodeFinder(cluster, patient)::find);
             }
             journal.tell("starting producers and consumers");
             sampler.start(cluster.isKafka());
@@ -177,17 +193,16 @@ final class DrillRun {
         }
     }
 
-    private List<TopicPlan> topicPlans() {
-        return Stream.of(
-                        drill.cluster().topics(),
-                        drill.workload().tables(),
-                        drill.workload().queues())
+    private List<TopicPlan> topicPlans(List<TopicPlan> ofLoad) {
+        return Stream.of(ofLoad, drill.workload().tables(), drill.workload().queues())
                 .flatMap(List::stream)
                 .toList();
     }
 
     private List<String> topics() {
-        return topicPlans().stream().map(TopicPlan::name).toList();
+        return topicPlans(drill.cluster().topics()).stream()
+                .map(TopicPlan::name)
+                .toList();
     }
 
     /** Removes the drill's topics and groups from a cluster that keeps running. */
@@ -222,6 +237,7 @@ final class DrillRun {
 
     /** Carries out the steps and undoes them; returns true if everything could be undone. */
     private boolean faults(FaultInjector injector, Conditions conditions, Load load, Admins admins) {
+        conditions.expect(drill.steps());
         conditions.rememberLeaders();
         Processors processors = load.processors();
         Function<Step, Runnable> actor = step -> {
@@ -230,6 +246,8 @@ final class DrillRun {
             }
             if (step.action().isForTable()) {
                 return load.tables().run(step, admins, journal::tell);
+            } else if (step.action().isForApplication()) {
+                return application.programs().run(step);
             } else if (step.action().isForBackup()) {
                 return backups.run(step, admins, journal::tell);
             } else if (step.action().isForMirror()) {
@@ -257,6 +275,9 @@ final class DrillRun {
             conditions.awaitAgreedFullIsr(cluster.bootstrap(), SETTLE_S);
             Waiting.until("acks of every partition", SETTLE_S, conditions.acks());
         });
+        if (application != null) {
+            attempt("the recovery of the application", application::recover);
+        }
         endMs = System.currentTimeMillis();
         return healed;
     }
@@ -266,6 +287,9 @@ final class DrillRun {
         attempt("ending the load", load::finishWriting);
         if (tier != null) {
             attempt("ending the ballast", tier::finishWriting);
+        }
+        if (application != null) {
+            attempt("judging the application", () -> ofApplication = application.finish(injector.faults(), startMs));
         }
         journal.tell("the load has ended; reading everything back");
         attempt("ending the processors", load.processors()::finish);
@@ -306,6 +330,8 @@ final class DrillRun {
         found.put(Measure.DIED, (long) injector.died().size());
         List<TakeOver> takeOvers =
                 takeOvers(shown.get(partitions.get(0).toString()).changes());
+        List<RunRecord.Entry> incidents =
+                incidents(shown.get(partitions.get(0).toString()).changes());
         if (!drill.cluster().directories().isEmpty()) {
             attempt("measuring the disks", () -> measureDisks(admins, faults, shown));
         }
@@ -358,6 +384,8 @@ final class DrillRun {
                 endMs,
                 faults,
                 takeOvers,
+                incidents,
+                Optional.ofNullable(ofApplication),
                 shown,
                 found,
                 examples,
@@ -423,6 +451,18 @@ final class DrillRun {
             });
         }
         return takeOvers;
+    }
+
+    /** @param first as for {@link #takeOvers} */
+    private List<RunRecord.Entry> incidents(List<Change> first) {
+        List<RunRecord.Entry> incidents = new ArrayList<>();
+        if (!cluster.isKafka() && !first.isEmpty()) {
+            attempt(
+                    "reading the incidents",
+                    () -> incidents.addAll(
+                            new MetadataLog(cluster).incidents(first.getFirst().index())));
+        }
+        return incidents;
     }
 
     /** @param ofCuts the measures of the loss that cuts of power may cause */

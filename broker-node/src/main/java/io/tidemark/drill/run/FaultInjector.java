@@ -313,6 +313,13 @@ final class FaultInjector {
             // The nodes already have their name.
             case NOTE -> {}
             case AWAIT,
+                    KILL_APP,
+                    STOP_APP,
+                    START_APP,
+                    RESTART_APP,
+                    PAUSE_APP,
+                    RESUME_APP,
+                    RUN,
                     BACK_UP,
                     KILL_BACKUP,
                     REPLACE_BALLAST,

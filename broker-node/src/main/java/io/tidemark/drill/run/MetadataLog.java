@@ -1,12 +1,15 @@
 package io.tidemark.drill.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.PartitionStateView;
 import io.tidemark.drill.judge.TakeOver;
+import io.tidemark.drill.report.RunRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -78,6 +81,16 @@ final class MetadataLog {
         return takeOvers;
     }
 
+    /** Returns the incidents after the entry with this index, each with its lines, as {@code why} tells them. */
+    List<RunRecord.Entry> incidents(long index) {
+        return rows("why", "--incidents", "--json", "--from", Long.toString(index)).stream()
+                .filter(row -> row.has("lines"))
+                .map(row -> new RunRecord.Entry(
+                        row.path("timestampMs").asLong(),
+                        Streams.stream(row.path("lines")).map(JsonNode::asText).collect(Collectors.joining("\n"))))
+                .toList();
+    }
+
     /** Returns a line for each unclean election of any partition. */
     List<String> uncleanElections() {
         List<String> elections = new ArrayList<>();
@@ -93,7 +106,11 @@ final class MetadataLog {
     }
 
     private List<JsonNode> entriesFrom(long index) {
-        Tool.Ended ended = cluster.metadataLog("dump", "--json", "--from", Long.toString(index));
+        return rows("dump", "--json", "--from", Long.toString(index));
+    }
+
+    private List<JsonNode> rows(String... command) {
+        Tool.Ended ended = cluster.metadataLog(command);
         if (ended.status() != 0) {
             throw new DrillException(
                     "cannot read the metadata log: " + ended.err().strip());

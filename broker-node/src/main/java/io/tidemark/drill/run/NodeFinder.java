@@ -93,6 +93,9 @@ final class NodeFinder {
     private Set<Integer> replicas(NodeWords meant, Set<Integer> gone) {
         TopicPartition partition = FaultInjector.partition(meant.argument());
         PartitionView view = admins.insistOnLook(List.of(partition.topic())).get(partition);
+        if (view == null) {
+            throw new DrillException("the cluster has no partition " + partition);
+        }
         int leader = successor(view.leader(), view.isr(), gone);
         Set<Integer> nodes = new TreeSet<>();
         switch (meant.kind()) {

@@ -35,12 +35,14 @@ import org.apache.kafka.common.utils.Utils;
  */
 final class TestCluster {
     private static final Pattern TOPIC = Pattern.compile("([^:]+)(?::(\\d{1,9}))?");
-    private static final Set<String> UNRECORDED = Set.of("leader", "waitingFaults", "history", "endTest", "recover");
+    private static final Set<String> UNRECORDED =
+            Set.of("leader", "waitingFaults", "history", "findings", "watchJson", "endTest", "recover");
 
     private final Layout layout;
     private final Queue<String> journal = new ConcurrentLinkedQueue<>();
     private final RequestFaults faults = new RequestFaults(this::note);
     private final Nodes nodes;
+    private final TestWatches watches = new TestWatches();
     /** The topics that faults have named. */
     private final Set<String> named = new TreeSet<>();
 
@@ -78,6 +80,9 @@ final class TestCluster {
             case "moveLeader" -> moveLeader(first, Integer.parseInt(arguments.get(1)));
             case "killCoordinator" -> killCoordinator(Topic.GROUP_METADATA_TOPIC_NAME, first);
             case "killTransactionCoordinator" -> killCoordinator(Topic.TRANSACTION_STATE_TOPIC_NAME, first);
+            case "watch" -> watches.begin(layout.bootstrap(Layout.NODES), first, arguments.get(1));
+            case "findings" -> watches.findings(first);
+            case "watchJson" -> watches.json(first);
             case "waitingFaults" -> faults.count();
             case "history" -> String.join("\n", journal) + "\n\n" + nodes.history(named);
             default -> {
@@ -99,6 +104,7 @@ final class TestCluster {
             case "failNext" -> faults.failNext(first, arguments.get(1));
             case "loseNextResponse" -> faults.loseNextResponse(first);
             case "endTest" -> {
+                watches.endAll();
                 faults.clear();
                 tested = true;
             }
@@ -208,6 +214,7 @@ final class TestCluster {
             return;
         }
         closed = true;
+        watches.endAll();
         try {
             nodes.close();
         } catch (IOException e) {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -276,6 +277,8 @@ class ReportsTest {
                 START + 2000,
                 List.of(new Fault(Action.KILL, START + 500, START + 1500, Set.of(1), "", "kill 1")),
                 List.of(new TakeOver(START + 600, 101, 102, 2)),
+                List.of(new RunRecord.Entry(START + 700, "broker 1 was killed or crashed\nit was over <soon>")),
+                Optional.empty(),
                 partitions,
                 new EnumMap<>(found),
                 Map.of(),

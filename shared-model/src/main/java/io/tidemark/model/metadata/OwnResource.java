@@ -55,6 +55,9 @@ public final class OwnResource {
     /** Takes an {@link ApplyOrder}, and describes as an {@link ApplyView}. */
     public static final String APPLY = "~apply";
 
+    /** Describes what the broker that is asked has seen of some topics since the last poll. It needs ALTER on the cluster. */
+    public static final String WATCH = "~watch";
+
     /** Describes as a new {@link io.tidemark.model.Cut}. That holds commits back, so it needs ALTER on the cluster. */
     public static final String CUT = "~cut";
 

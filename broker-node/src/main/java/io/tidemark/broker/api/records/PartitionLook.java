@@ -4,6 +4,7 @@ import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -215,6 +216,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             fetch.call().stamps().read(host.name().topic(), host.name().partition(), coldIn);
         }
         fetch.answer().found(partition, row, slice, more, added);
+        if (row.records() instanceof RegionRecords records) {
+            records.answers(want.offset(), nextOffset);
+        }
         fetch.reader().session().wasRead(partition, more && slice == null);
         if (more) {
             fetch.reader().session().keepDirty(partition);

@@ -1,6 +1,5 @@
 package io.tidemark.tool.cli.mirror;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.tidemark.common.client.Brokers;
 import io.tidemark.common.client.Leaders;
@@ -115,17 +114,7 @@ final class LiveMirrorCluster implements MirrorCluster, AutoCloseable {
         List<Integer> live = liveBrokers();
         NotYet.expect(!live.isEmpty(), "the cluster has no active broker");
         var response = (MetadataResponse) ask(live.get(turn++ % live.size()), MetadataRequest.Builder.allTopics());
-        Map<String, TopicLayout> topics = new TreeMap<>();
-        for (var topic : response.data().topics()) {
-            topic.partitions().sort(Comparator.comparingInt(row -> row.partitionIndex()));
-            topics.put(
-                    topic.name(),
-                    new TopicLayout(
-                            topic.topicId().toString(),
-                            Lists.transform(topic.partitions(), row -> row.leaderId()),
-                            Lists.transform(topic.partitions(), row -> row.leaderEpoch())));
-        }
-        return topics;
+        return TopicLayout.of(response);
     }
 
     /** Kafka 2.8 lists none. A switch also finds those with records by the copy's last stable offsets. */

@@ -1,0 +1,100 @@
+package io.tidemark.drill.report;
+
+import com.google.common.base.CharMatcher;
+import io.tidemark.drill.report.DrillOutcome.Line;
+import io.tidemark.tool.watch.judge.Finding;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import javax.xml.stream.XMLOutputFactory;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamWriter;
+
+/** Shows the outcome of a drill as JUnit XML, for a CI job. It has a failed case exactly if the drill has not held. */
+public final class XmlReport {
+    /** XML 1.0 cannot hold the other control characters, not even escaped. */
+    private static final CharMatcher ILLEGAL =
+            CharMatcher.javaIsoControl().and(CharMatcher.noneOf("\n\t")).or(CharMatcher.inRange('\uFFFE', '\uFFFF'));
+
+    /** @param failure null if the case has passed */
+    private record Case(String part, String name, String failure, String output) {}
+
+    private XmlReport() {}
+
+    public static String of(DrillOutcome outcome) {
+        List<Case> cases = new ArrayList<>();
+        List<String> problems = new ArrayList<>(outcome.problems());
+        if (outcome.acked() == 0) {
+            problems.add("no record was acknowledged");
+        }
+        cases.add(new Case("cluster", "steps", problems.isEmpty() ? null : String.join("; ", problems), ""));
+        outcome.lines().forEach(line -> cases.add(measure(line, "")));
+        outcome.linesByPartition()
+                .forEach((name, lines) -> lines.forEach(line -> cases.add(measure(line, " in " + name))));
+        outcome.application().ifPresent(application -> addCases(application, cases));
+        try {
+            return write(outcome, cases);
+        } catch (XMLStreamException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Case measure(Line line, String where) {
+        String words = line.value().map(String::valueOf).orElse("not measured") + ", expected " + line.expected();
+        return new Case("cluster", line.measure().key() + where, line.failsTheDrill() ? words : null, words);
+    }
+
+    private static void addCases(ApplicationOutcome application, List<Case> cases) {
+        for (ApplicationOutcome.Row row : application.rows()) {
+            if (application.failures().stream()
+                    .noneMatch(finding -> finding.subject().equals(row.subject()))) {
+                cases.add(new Case(
+                        "application", row.name(), null, row.what() + "\n" + String.join("\n", row.figures())));
+            }
+        }
+        for (Finding finding : application.watch().findings()) {
+            String name = finding.kind().key() + " of " + finding.subject();
+            cases.add(
+                    application.fails(finding)
+                            ? new Case("application", name, finding.words(), "")
+                            : new Case("application", name, null, "allowed: " + finding.words()));
+        }
+        if (application.checkPassed()) {
+            cases.add(new Case("application", "check", null, ""));
+        }
+    }
+
+    private static String write(DrillOutcome outcome, List<Case> cases) throws XMLStreamException {
+        StringWriter text = new StringWriter();
+        XMLStreamWriter xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text);
+        xml.writeStartDocument("UTF-8", "1.0");
+        xml.writeStartElement("testsuite");
+        xml.writeAttribute("name", outcome.drill().name());
+        xml.writeAttribute("tests", Integer.toString(cases.size()));
+        xml.writeAttribute(
+                "failures",
+                Long.toString(
+                        cases.stream().filter(one -> one.failure() != null).count()));
+        xml.writeAttribute("errors", "0");
+        xml.writeAttribute("time", Double.toString(outcome.run().durationMs() / 1000.0));
+        for (Case one : cases) {
+            xml.writeCharacters("\n  ");
+            xml.writeStartElement("testcase");
+            xml.writeAttribute("classname", outcome.drill().name() + "." + one.part());
+            xml.writeAttribute("name", ILLEGAL.replaceFrom(one.name(), '?'));
+            if (one.failure() != null) {
+                xml.writeEmptyElement("failure");
+                xml.writeAttribute("message", ILLEGAL.replaceFrom(one.failure(), '?'));
+            } else if (!one.output().isEmpty()) {
+                xml.writeStartElement("system-out");
+                xml.writeCharacters(ILLEGAL.replaceFrom(one.output(), '?'));
+                xml.writeEndElement();
+            }
+            xml.writeEndElement();
+        }
+        xml.writeCharacters("\n");
+        xml.writeEndDocument();
+        xml.close();
+        return text + "\n";
+    }
+}
