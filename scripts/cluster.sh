@@ -39,6 +39,7 @@
 #                     such loss can lose a record or stop the writes (docs/operating/sites.md)
 #   safe-to-stop N... [--json]  exit status 0 only if, without these nodes, every partition still has a leader that
 #                     accepts acks=all, and the controllers still have a majority; shows the affected partitions.
+#                     For all brokers of a rack, writes may first pause until a waiver; the answer then says so.
 #                     With --node-file it also takes --wait and --settle (docs/operating/monitoring.md)
 #   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time: first the
 #                     controllers, with the active one last, and then the brokers. Stops at a node that is not safe to stop, or if the cluster is not healthy
@@ -769,7 +770,7 @@ start_new() {
 stop() {
   if [[ -z ${GIVEN[--force]:-} ]]; then
     ask_nodes "$1" || exit 1
-    [[ ${state[$1]:-} == stopped ]] || safe_to_stop "$1" \
+    [[ ${state[$1]:-} == stopped ]] || safe_to_stop "$1" --without-pause \
       || die "node $1 was not stopped. To do it all the same: $(hint "$command" "$1" --force)"
   fi
   on_nodes "$2" -- "$1"

@@ -2,6 +2,7 @@ package io.tidemark.common.watch;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.tidemark.common.pattern.ClientPatterns;
 import java.util.function.Predicate;
 import org.apache.kafka.common.internals.Topic;
 
@@ -23,6 +24,9 @@ public final class WatchedTopics implements Predicate<String> {
         if (expression.isEmpty() || Math.max(expression.length(), except.length()) > LONGEST_EXPRESSION) {
             throw new IllegalArgumentException(
                     "the expression for the topics needs 1 to " + LONGEST_EXPRESSION + " characters");
+        } else if (!ClientPatterns.isSafe(expression) || !ClientPatterns.isSafe(except)) {
+            throw new IllegalArgumentException(
+                    "the expression for the topics repeats too much, or ignores the case of letters beyond ASCII");
         }
         try {
             this.pattern = Pattern.compile(expression);

@@ -62,7 +62,7 @@ record HistoryApi(Past past) {
         long nowMs = user.image().timestampMs();
         return past.use(reading -> new Incidents(
                 reading.incidents().advance(reading.window(), nowMs, within(past.sliderMoves() ? 0 : OUTLINE_MS)),
-                reading.incidents().stories(search.topic(), user, nowMs, search.zone())));
+                reading.incidents().stories(search.topic(), user, search.zone())));
     }
 
     EventSearch.Found events(User user, Request request) {

@@ -70,12 +70,14 @@ final class Contact {
                 .toList();
     }
 
-    private Absence absence(long toMs, boolean forgot) {
+    /** A last poll may have failed after the end of the watch, and the wall clock may have gone back. */
+    private Absence absence(long nowMs, boolean forgot) {
+        long toMs = Math.max(answeredMs, nowMs);
         return new Absence(
                 broker,
                 answeredMs,
-                mayRun() ? toMs : firstRefusalMs,
-                Math.max(answeredMs, lastRefusalMs),
+                mayRun() ? toMs : Math.clamp(firstRefusalMs, answeredMs, toMs),
+                Math.clamp(lastRefusalMs, answeredMs, toMs),
                 toMs,
                 forgot);
     }

@@ -42,6 +42,9 @@ final class Incident {
     long changedMs;
     boolean over;
 
+    /** True if some of its entries were not read. */
+    boolean partial;
+
     /** The brokers of each kind of failure, such as "died". */
     final Map<String, SortedSet<Integer>> brokers = new LinkedHashMap<>();
 

@@ -66,9 +66,9 @@ public final class IncidentSearch {
      *
      * @param topic null for the whole cluster
      */
-    public List<IncidentStory> stories(String topic, Sight sight, long nowMs, ZoneId zone) {
+    public List<IncidentStory> stories(String topic, Sight sight, ZoneId zone) {
         return incidents.all().reversed().stream()
-                .map(incident -> IncidentStory.of(incident, topic, sight::topic, nowMs, zone))
+                .map(incident -> IncidentStory.of(incident, topic, sight::topic, zone))
                 .filter(Objects::nonNull)
                 .toList();
     }

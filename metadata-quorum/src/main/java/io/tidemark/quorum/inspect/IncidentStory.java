@@ -11,12 +11,12 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -33,10 +33,9 @@ public record IncidentStory(long index, long timeMs, Long endMs, String tone, Li
      *
      * @param topic null for the whole cluster
      * @param named accepts the topics whose names the reader may see; the others count too
-     * @param nowMs the time of the last entry
      */
-    static IncidentStory of(Incident incident, String topic, Predicate<String> named, long nowMs, ZoneId zone) {
-        Words words = new Words(incident, topic, named, nowMs, new Moments(zone));
+    static IncidentStory of(Incident incident, String topic, Predicate<String> named, ZoneId zone) {
+        Words words = new Words(incident, topic, named, new Moments(zone));
         if (topic != null && words.costs().isEmpty() && incident.outages.isEmpty()) {
             return null;
         }
@@ -51,7 +50,7 @@ public record IncidentStory(long index, long timeMs, Long endMs, String tone, Li
                         .toList());
     }
 
-    private record Words(Incident incident, String topic, Predicate<String> named, long nowMs, Moments moments) {
+    private record Words(Incident incident, String topic, Predicate<String> named, Moments moments) {
         Map<String, Cost> costs() {
             return Maps.filterKeys(incident.costs, name -> topic == null || topic.equals(name));
         }
@@ -111,19 +110,23 @@ public record IncidentStory(long index, long timeMs, Long endMs, String tone, Li
 
         /** The log has no entry before the controllers notice a failure, so a client's pause is longer by that time. */
         String writes() {
-            long pauseMs = LongStream.concat(
-                            costs().values().stream().mapToLong(cost -> cost.pauseMs),
-                            own(incident.stoppedSinceMs.keySet()).stream()
-                                    .mapToLong(part -> nowMs - incident.stoppedSinceMs.get(part)))
+            OptionalLong sinceMs = own(incident.stoppedSinceMs.keySet()).stream()
+                    .mapToLong(incident.stoppedSinceMs::get)
+                    .min();
+            long pauseMs = costs().values().stream()
+                    .mapToLong(cost -> cost.pauseMs)
                     .max()
                     .orElse(0);
-            if (count(cost -> cost.stopped) > 0) {
+            if (sinceMs.isPresent()) {
+                return "writes with acks=all stopped in " + topics(cost -> cost.stopped) + "; some have waited since "
+                        + time(sinceMs.getAsLong());
+            } else if (count(cost -> cost.stopped) > 0) {
                 return "no writes with acks=all for up to " + Quantities.exactTime(pauseMs)
                         + " after that was noticed: " + topics(cost -> cost.stopped);
             } else if (count(cost -> cost.moved) > 0) {
                 return "writes went on with new leaders as soon as that was noticed: " + topics(cost -> cost.moved);
             }
-            return "no partition lost its leader or its min ISR";
+            return incident.partial ? "" : "no partition lost its leader or its min ISR";
         }
 
         /** Names a few topics of users, and counts the others. */
@@ -160,15 +163,15 @@ public record IncidentStory(long index, long timeMs, Long endMs, String tone, Li
                 return "whether a record is missing is unknown for "
                         + Quantities.countWithCommas(leaderless, "partition") + " without a leader";
             }
-            return "no record is missing that was acknowledged with acks=all";
+            return incident.partial
+                    ? "some of its entries were not read, so its cost is unknown; try an earlier --from, and 'tidemark loss list'"
+                    : "no record is missing that was acknowledged with acks=all";
         }
 
         String end() {
             if (incident.over) {
-                boolean sameDay = moments.day(incident.changedMs).equals(moments.day(incident.fromMs));
-                return "it ended at "
-                        + (sameDay ? moments.time(incident.changedMs) : moments.dayAndTime(incident.changedMs))
-                        + ", after " + Quantities.exactTime(incident.changedMs - incident.fromMs);
+                return "it ended at " + time(incident.changedMs) + ", after "
+                        + Quantities.exactTime(incident.changedMs - incident.fromMs);
             }
             List<String> left = new ArrayList<>();
             if (!incident.away.isEmpty()) {
@@ -178,6 +181,10 @@ public record IncidentStory(long index, long timeMs, Long endMs, String tone, Li
             addCount(left, own(incident.stoppedSinceMs.keySet()).size(), "partition", "without writes");
             addCount(left, own(incident.outOfSync.keySet()).size(), "partition", "with replicas out of sync");
             return "it is not over" + (left.isEmpty() ? "" : ": " + String.join(", ", left));
+        }
+
+        private String time(long ms) {
+            return moments.day(ms).equals(moments.day(incident.fromMs)) ? moments.time(ms) : moments.dayAndTime(ms);
         }
 
         private static void addCount(List<String> parts, int count, String noun, String state) {

@@ -45,10 +45,6 @@ final class Incidents implements Timeline.Visitor {
         return all;
     }
 
-    long nowMs() {
-        return nowMs;
-    }
-
     /** What is wrong in the first known state has an unknown beginning. */
     @Override
     public void known(ClusterImage image) {
@@ -63,6 +59,7 @@ final class Incidents implements Timeline.Visitor {
         image.topics()
                 .values()
                 .forEach(topic -> topic.partitions().forEach(state -> look(state.id(), null, image, false)));
+        open.forEach(incident -> incident.partial = true);
         review(image, true);
     }
 
@@ -128,7 +125,7 @@ final class Incidents implements Timeline.Visitor {
     }
 
     private void left(int broker, String how, ClusterImage image) {
-        Incident incident = current(Set.of(broker));
+        Incident incident = current(Set.of());
         Optional.ofNullable(incident.brokers.get(FELL_BEHIND)).ifPresent(behind -> behind.remove(broker));
         incident.failed(how, broker, nowMs);
         incident.away.add(broker);
@@ -143,7 +140,7 @@ final class Incidents implements Timeline.Visitor {
     private void lostDisks(int broker, ClusterImage before, ClusterImage after) {
         for (DiskState disk : after.disks().of(broker).disks()) {
             if (!disk.online() && before.disks().of(broker).isOnline(disk.id())) {
-                Incident incident = current(Set.of(broker));
+                Incident incident = current(Set.of());
                 incident.failed("lost the disk " + disk.path(), broker, nowMs);
                 incident.offlineDisks.put(disk.id(), broker);
             }
@@ -160,10 +157,12 @@ final class Incidents implements Timeline.Visitor {
                 .forEach(state -> look(state.id(), before.partition(state.id()), after, false));
     }
 
-    /** Returns the open incident of the last minute, or else the latest one of these brokers, or else a new one. */
+    /** Returns the open incident of the last minute, or else the one that keeps these brokers away, or else a new one. */
     private Incident current(Set<Integer> brokers) {
         for (Incident incident : open.reversed()) {
-            if (nowMs - incident.failedMs < TOGETHER_MS || !Collections.disjoint(incident.failedBrokers(), brokers)) {
+            if (nowMs - incident.failedMs < TOGETHER_MS
+                    || !Collections.disjoint(incident.away, brokers)
+                    || !Collections.disjoint(incident.offlineDisks.values(), brokers)) {
                 return incident;
             }
         }
@@ -191,7 +190,7 @@ final class Incidents implements Timeline.Visitor {
         }
         boolean stops = state != null && isStopped(state) && !counted;
         if (!fresh.isEmpty() || stops) {
-            Incident incident = current(fresh.isEmpty() ? lacking : fresh);
+            Incident incident = current(fresh);
             // A partition that is created while a broker is away shows no further failure.
             Sets.difference(fresh, incident.failedBrokers()).immutableCopy().stream()
                     .filter(broker -> !isAway(broker))
@@ -235,7 +234,9 @@ final class Incidents implements Timeline.Visitor {
         if (incident.stoppedSinceMs.containsKey(part) && (state == null || !isStopped(state))) {
             cost.pauseMs = Math.max(cost.pauseMs, nowMs - incident.stoppedSinceMs.remove(part));
         }
-        keep(incident.leaderless, part, state != null && !state.hasLeader());
+        if (state != null) {
+            keep(incident.leaderless, part, !state.hasLeader());
+        }
         keep(
                 incident.awaitingReport,
                 part,

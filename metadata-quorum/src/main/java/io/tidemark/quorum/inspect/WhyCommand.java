@@ -183,11 +183,8 @@ final class WhyCommand implements Callable<Integer> {
             IncidentStory one = incident.over && incident.changedMs < beginMs
                     ? null
                     : IncidentStory.of(
-                            incident,
-                            name,
-                            _ -> true,
-                            incidents.nowMs(),
-                            output.moments().zone());
+                            incident, name, _ -> true, output.moments().zone());
+
             if (one == null) {
                 continue;
             }

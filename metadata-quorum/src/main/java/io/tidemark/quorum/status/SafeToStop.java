@@ -1,6 +1,7 @@
 package io.tidemark.quorum.status;
 
 import com.google.common.collect.Sets;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
@@ -62,6 +63,21 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
     /** Returns the longest time for which writes would wait for a waiver. */
     long pauseMs() {
         return partitions.stream().mapToLong(Answer::pauseMs).max().orElse(0);
+    }
+
+    /** Returns the answer for a stop or a restart of one node, whose clients must notice nothing. */
+    SafeToStop withoutPause() {
+        List<Answer> strict = partitions.stream()
+                .map(one -> one.pauseMs() == 0
+                        ? one
+                        : new Answer(
+                                one.partition(),
+                                one.left(),
+                                false,
+                                "writes would pause for about " + Quantities.time(one.pauseMs()) + ", until a waiver",
+                                0))
+                .toList();
+        return new SafeToStop(reasons, strict, notes, all);
     }
 
     /** Partitions that do not tolerate the stop. */

@@ -88,6 +88,9 @@ public final class StatusTool implements Callable<Integer> {
             description = "with --safe-to-stop: --wait also lasts until the other nodes have run this long")
     private Duration settle = Duration.ZERO;
 
+    @Option(names = "--without-pause", description = "with --safe-to-stop: a pause until a waiver is not safe")
+    private boolean withoutPause;
+
     @Option(
             names = "--safe-to-stop",
             paramLabel = "ID",
@@ -330,7 +333,7 @@ public final class StatusTool implements Callable<Integer> {
         if (!brokers.isEmpty()) {
             answer = answer.and(SafeToStop.brokers(look(StatusProbe.TIMEOUT_MS), brokers));
         }
-        return answer;
+        return withoutPause ? answer.withoutPause() : answer;
     }
 
     private SafeToStop controllersToStop(List<Integer> ids) {

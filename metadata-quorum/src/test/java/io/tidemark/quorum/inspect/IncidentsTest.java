@@ -2,6 +2,7 @@ package io.tidemark.quorum.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.FenceReasons;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -159,6 +160,51 @@ class IncidentsTest {
     }
 
     @Test
+    void laterFailureOfABrokerThatHadReturnedIsItsOwnIncident() {
+        log.fence(FenceReasons.PROCESS_GONE, 1);
+        log.fence(FenceReasons.PROCESS_GONE, 2);
+        log.later(10_000).unfence(2);
+        log.alterIsr("orders", 0, List.of(3, 2, 4), "caught up");
+        log.alterIsr("orders", 1, List.of(3, 4, 2), "caught up");
+        log.alterIsr("payments", 0, List.of(2, 4, 3), "caught up");
+        log.later(3_600_000).fence(FenceReasons.PROCESS_GONE, 2);
+        assertThat(why()).anyMatch(line -> line.startsWith("13:11:10.000"));
+    }
+
+    @Test
+    void pauseThatStillLastsHasNoUpperBound() {
+        log.fence(FenceReasons.PROCESS_GONE, 4);
+        assertThat(why("--to", "2026-11-30T13:00"))
+                .contains("writes with acks=all stopped in 1 partition of local; some have waited since 12:11:00.000");
+    }
+
+    @Test
+    void partitionThatIsDeletedWithoutALeaderIsNotCalledWhole() {
+        log.createTopic("thin", List.of(List.of(1)));
+        log.fence(FenceReasons.PROCESS_GONE, 1);
+        log.later(3_600_000)
+                .run(new QuorumCommand.DeleteTopics(
+                        List.of(new QuorumCommand.TopicRef("thin", TopicId.ZERO)), "admin"));
+        assertThat(why()).doesNotContain(NONE_MISSING);
+    }
+
+    @Test
+    void incidentWhoseBeginningWasNotReadIsNotCalledWhole() {
+        log.createTopic("thin", List.of(List.of(1, 2)));
+        configure("thin", "min.insync.replicas", "1");
+        log.alterIsr("thin", 0, List.of(1), "lags");
+        log.fence(FenceReasons.PROCESS_GONE, 1);
+        log.run(new QuorumCommand.ElectLeaders(
+                List.of(log.image().topic("thin").partition(0).id()), true, "admin"));
+        log.later(1_000).alterIsr("thin", 0, List.of(2), "recovered");
+        log.snapshot();
+        log.later(600_000).run(new QuorumCommand.NoOp());
+        log.later(600_000).run(new QuorumCommand.NoOp());
+        assertThat(why()).anyMatch(line -> line.contains("MAY BE MISSING"));
+        assertThat(why("--from", "2026-11-30T12:25")).isNotEmpty().doesNotContain(NONE_MISSING);
+    }
+
+    @Test
     void jsonHasTheEventsUnlessIncidentsAreAskedFor() {
         loseEast();
         log.flush();
@@ -193,9 +239,7 @@ class IncidentsTest {
             long nowMs = log.image().timestampMs();
             assertThat(search.advance(new HistoryWindow(source, 1 << 20), nowMs, () -> true))
                     .isEqualTo(1);
-            assertThat(search.stories(null, sight, nowMs, ZoneOffset.UTC)
-                            .getFirst()
-                            .lines())
+            assertThat(search.stories(null, sight, ZoneOffset.UTC).getFirst().lines())
                     .endsWith(
                             lines.get(1).replace("payments", "1 more topic"), lines.get(2), lines.get(3), lines.get(4));
         }

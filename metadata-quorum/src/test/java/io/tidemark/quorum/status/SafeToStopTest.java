@@ -149,6 +149,7 @@ class SafeToStopTest {
                 ids(stopped));
         assertThat(answer.safe()).isEqualTo(safe);
         assertThat(answer.pauseMs()).isEqualTo(pauseMs);
+        assertThat(answer.withoutPause().safe()).isEqualTo(safe && pauseMs == 0);
         if (stopped.equals("1 2") && isr.equals(replicas)) {
             assertThat(RackForecast.of(image, image.topics().values(), Map.of())
                             .racks()

@@ -2,11 +2,11 @@ package io.tidemark.broker.api.groups;
 
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.api.ClientPatterns;
 import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
+import io.tidemark.common.pattern.ClientPatterns;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.Optional;

@@ -99,7 +99,7 @@ final class WatchedCall {
     private void guarded(Runnable work) {
         try {
             work.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             LOG.debug("cannot watch the request {}", call.header(), e);
             watch.miss();
         }

@@ -10,6 +10,7 @@ import io.tidemark.common.watch.Sighting.Write;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public final class Evidence {
     private final List<Seen<?>> seen;
     private final List<Absence> absences;
     private final List<Range<Long>> missed;
+    private final Map<String, Seen<Write>> firstWrites = new LinkedHashMap<>();
     private final Map<Place, List<Seen<Write>>> writes;
     private final Map<Place, RangeSet<Long>> available = new HashMap<>();
     private final Map<String, Integer> partitionCounts = new HashMap<>();
@@ -41,6 +43,10 @@ public final class Evidence {
                 sightings.stream().sorted(Comparator.comparingLong(Seen::atMs)).toList();
         this.absences = List.copyOf(absences);
         this.writes = by(Write.class, Write::place);
+        all(Write.class)
+                .filter(write -> write.what().error() == null)
+                .forEach(
+                        write -> firstWrites.putIfAbsent(write.what().producer().client(), write));
         this.missed = all(Sighting.Missed.class).map(Evidence::span).toList();
         absences.forEach(absence -> absence.blindSpots().forEach(blindSpots(absence.broker())::add));
         all(Sighting.Missed.class).forEach(one -> blindSpots(one.broker()).add(span(one)));
@@ -114,6 +120,17 @@ public final class Evidence {
 
     List<Seen<Write>> writes(Place place) {
         return writes.getOrDefault(place, List.of());
+    }
+
+    /** Returns the first write to the same topic by a client that had written nothing before this write. */
+    Optional<Seen<Write>> firstWriteOfNewClient(Seen<Write> last) {
+        return firstWrites.values().stream()
+                .filter(first -> first.atMs() > last.atMs()
+                        && first.what()
+                                .place()
+                                .topic()
+                                .equals(last.what().place().topic()))
+                .findFirst();
     }
 
     List<Absence> absences() {

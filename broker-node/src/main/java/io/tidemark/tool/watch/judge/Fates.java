@@ -133,8 +133,9 @@ final class Fates {
             return;
         }
         long[] stored = contents.identities(topic, StoredLog::all);
-        boolean traceable =
-                contents.logsOf(topic).allMatch(log -> log.getValue().isOpenBook());
+        boolean traceable = contents.logsOf(topic)
+                .allMatch(log ->
+                        log.getValue().isOpenBook() && log.getValue().reachesBackTo(evidence.writes(log.getKey())));
         Set<Long> met = new HashSet<>();
         for (Seen<Write> write : refused) {
             Fate fate = of(write);
@@ -144,7 +145,9 @@ final class Fates {
                 fate.untraced += write.what().records();
                 continue;
             }
-            boolean cutShort = scene.stopped().stream().anyMatch(time -> time.lowerEndpoint() >= write.atMs());
+            boolean cutShort = scene.stopped().stream()
+                    .anyMatch(time ->
+                            time.upperEndpoint() >= write.atMs() - write.what().heldMs());
             for (long identity : identities) {
                 if (!met.add(identity)) {
                     continue;

@@ -47,6 +47,10 @@ final class GroupJudge {
                 .toList();
         Function<Place, GroupPartition> of = place ->
                 partitions.computeIfAbsent(place, _ -> new GroupPartition(place, evidence, contents.log(place)));
+        evidence.all(Member.class)
+                .map(Seen::what)
+                .filter(member -> member.group().equals(group))
+                .forEach(member -> clients.add(member.client()));
         deliveries.forEach(delivery -> {
             clients.add(delivery.what().client());
             of.apply(delivery.what().place()).deliveries.add(delivery);
@@ -126,7 +130,8 @@ final class GroupJudge {
         if (owed() == 0) {
             return Optional.empty();
         }
-        boolean never = commits.stream().allMatch(commit -> commit.what().error() != null);
+        boolean never = !deliveries.isEmpty()
+                && commits.stream().allMatch(commit -> commit.what().error() != null);
         return Optional.of(
                 never
                         ? new Finding(

@@ -10,8 +10,12 @@ import io.tidemark.common.watch.Sighting.Delivery;
 import io.tidemark.common.watch.Sighting.Position;
 import io.tidemark.common.watch.Sighting.Write;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What one group has received and committed of one partition. Its lists are in the order of time. */
@@ -27,6 +31,7 @@ final class GroupPartition {
 
     private final Evidence evidence;
     private final StoredLog log;
+    private final NavigableMap<Long, Seen<Write>> byOffset = new TreeMap<>();
 
     GroupPartition(Place place, Evidence evidence, StoredLog log) {
         this.evidence = evidence;
@@ -35,6 +40,7 @@ final class GroupPartition {
                 .filter(write ->
                         write.what().offset() >= 0 && !log.hasLost(write.what()) && log.records(offsets(write)) > 0)
                 .toList();
+        writes.forEach(write -> byOffset.put(write.what().offset(), write));
     }
 
     private static Range<Long> offsets(Seen<Write> write) {
@@ -69,10 +75,7 @@ final class GroupPartition {
         long firstRead = deliveries.isEmpty()
                 ? Long.MAX_VALUE
                 : deliveries.getFirst().what().from();
-        boolean joined = !positions.isEmpty()
-                && (deliveries.isEmpty()
-                        || positions.getFirst().atMs() <= deliveries.getFirst().atMs());
-        if (joined && !writes.isEmpty()) {
+        if (hasJoined() && !writes.isEmpty()) {
             return Math.min(
                     firstRead,
                     Math.max(
@@ -84,40 +87,54 @@ final class GroupPartition {
                 : firstRead;
     }
 
-    long committed() {
-        return commits.isEmpty() ? start() : commits.getLast().what().offset();
+    private boolean hasJoined() {
+        return !positions.isEmpty()
+                && (deliveries.isEmpty()
+                        || positions.getFirst().atMs() <= deliveries.getFirst().atMs());
+    }
+
+    /** The last commit may have been lost with its coordinator's sightings, but the next coordinator tells its offset. */
+    private long committed() {
+        long lastMs = commits.isEmpty() ? Long.MIN_VALUE : commits.getLast().atMs();
+        return positions.stream()
+                .filter(position -> position.atMs() > lastMs)
+                .mapToLong(position -> position.what().offset())
+                .reduce(commits.isEmpty() ? start() : commits.getLast().what().offset(), Math::max);
     }
 
     /** Returns the offsets that the group has passed without receiving them, as far as a broker cannot have sent them unseen. */
     List<Range<Long>> skipped() {
         RangeSet<Long> delivered = delivered();
         long passed = Math.max(
-                commits.isEmpty() ? 0 : committed(),
+                commits.isEmpty() ? 0 : commits.getLast().what().offset(),
                 delivered.isEmpty() ? 0 : delivered.span().upperEndpoint());
-        if (passed <= start()) {
+        // Without a fetch or a join, the group may only be working on what it had received before the watch.
+        if (passed <= start() || deliveries.isEmpty() && (!hasJoined() || writes.isEmpty())) {
             return List.of();
         }
+        Map<Long, Seen<Delivery>> byEnd = new HashMap<>();
+        Map<Long, Seen<Delivery>> byStart = new HashMap<>();
+        for (Seen<Delivery> delivery : deliveries) {
+            byEnd.putIfAbsent(delivery.what().to(), delivery);
+            byStart.putIfAbsent(delivery.what().from(), delivery);
+        }
         return delivered.complement().subRangeSet(Range.closedOpen(start(), passed)).asRanges().stream()
-                .map(this::certainPart)
+                .map(gap -> certainPart(
+                        gap,
+                        Optional.ofNullable(byEnd.get(gap.lowerEndpoint())),
+                        Optional.ofNullable(byStart.get(gap.upperEndpoint()))))
                 .filter(gap -> log.records(gap) > 0)
                 .toList();
     }
 
-    /** A broker that was blind meanwhile may have sent the records that had been written by then. */
-    private Range<Long> certainPart(Range<Long> gap) {
-        Optional<Seen<Delivery>> before = deliveries.stream()
-                .filter(one -> one.what().to() == gap.lowerEndpoint())
-                .findFirst();
-        Optional<Seen<Delivery>> after = deliveries.stream()
-                .filter(one -> one.what().from() == gap.upperEndpoint())
-                .findFirst();
+    /** A broker that was blind between the two deliveries may have sent the records that had been written by then. */
+    private Range<Long> certainPart(Range<Long> gap, Optional<Seen<Delivery>> before, Optional<Seen<Delivery>> after) {
         long sinceMs = before.map(Seen::atMs).orElse(Long.MIN_VALUE);
         Range<Long> meanwhile =
                 Range.closed(sinceMs, Math.max(sinceMs, after.map(Seen::atMs).orElse(Long.MAX_VALUE)));
         long blindUntilMs = Stream.<Seen<?>>concat(
                         Stream.concat(before.stream(), after.stream()),
-                        writes.stream()
-                                .filter(write -> gap.contains(write.what().offset())))
+                        byOffset.subMap(gap.lowerEndpoint(), gap.upperEndpoint()).values().stream())
                 .map(Seen::broker)
                 .distinct()
                 .flatMap(broker -> evidence.blindSpots(broker).subRangeSet(meanwhile).asRanges().stream())
@@ -141,11 +158,12 @@ final class GroupPartition {
 
     /** True if the group was told that it has no offset here, and then went on behind these. */
     boolean wasResetPast(Range<Long> gap) {
-        return positions.stream()
-                .anyMatch(position -> position.what().offset() < 0
-                        && commits.stream()
-                                .noneMatch(commit -> commit.atMs() > position.atMs()
-                                        && commit.what().offset() <= gap.lowerEndpoint()));
+        long readMs = deliveries.stream()
+                .filter(delivery -> delivery.what().to() == gap.lowerEndpoint())
+                .mapToLong(Seen::atMs)
+                .max()
+                .orElse(Long.MIN_VALUE);
+        return positions.stream().anyMatch(position -> position.what().offset() < 0 && position.atMs() > readMs);
     }
 
     /** Counts the records that were written before that time, and that the group has not committed. */

@@ -91,7 +91,8 @@ public final class Judge {
             findings.add(new Finding(
                     Kind.UNSEEN,
                     topics,
-                    "the brokers had more requests for the topics '" + topics + "' than the watch could take",
+                    "the brokers had more requests for the topics '" + topics
+                            + "' than the watch could take, or one that it could not read",
                     "watch fewer topics, or lower the load"));
         }
         limits.addAll(limits());
@@ -115,9 +116,14 @@ public final class Judge {
                         + " was lost with what it had seen in its last "
                         + Quantities.exactTime(absence.goneMs() - absence.fromMs()) + ", so counts can be too low."));
         if (!readers.withoutGroup().isEmpty()) {
-            limits.add("These clients read without a group, and are not judged: "
+            limits.add("These clients have read, but no group has committed for them, so they are not judged: "
                     + Reasons.some(
                             readers.withoutGroup().stream().map(Names::client).toList()) + ".");
+        }
+        if (!readers.unread().isEmpty()) {
+            limits.add("These groups have committed, but none of their clients has fetched, so they are not judged: "
+                    + Reasons.some(
+                            readers.unread().stream().map(Names::printable).toList()) + ".");
         }
         List<String> queues = evidence.all(Sighting.QueueReader.class)
                 .map(reader -> Names.printable(reader.what().group()))

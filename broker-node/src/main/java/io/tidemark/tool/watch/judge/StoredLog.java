@@ -107,6 +107,11 @@ public final class StoredLog {
         return count;
     }
 
+    /** False if the start of the log has passed one of these writes, as by retention. */
+    boolean reachesBackTo(List<Seen<Sighting.Write>> writes) {
+        return writes.stream().map(Seen::what).noneMatch(write -> write.offset() >= 0 && write.offset() < from);
+    }
+
     /** True if each record that was stored is still there, and has its identity. */
     boolean isOpenBook() {
         long next = from;

@@ -66,11 +66,14 @@ final class Waits {
                 .sum();
     }
 
-    /** Returns those gaps of a client with a rhythm that began with a failure of the cluster. */
+    /**
+     * Returns those gaps of a client with a rhythm that began with a failure of the cluster. A program needs time to start, so
+     * a gap with a stop counts only if it never ends.
+     */
     List<Wait> interrupted(List<Wait> gaps) {
         LongSummaryStatistics calm = calm(gaps);
         return gaps.stream()
-                .filter(gap -> calm.getCount() >= RHYTHM && gap.stoppedMs() == 0)
+                .filter(gap -> calm.getCount() >= RHYTHM && (gap.stoppedMs() == 0 || gap.toMs() == scene.endMs()))
                 .filter(gap -> trouble.intersects(
                         Range.closedOpen(gap.fromMs(), Math.min(gap.toMs(), gap.fromMs() + calm.getMax() + HELD_MS))))
                 .toList();

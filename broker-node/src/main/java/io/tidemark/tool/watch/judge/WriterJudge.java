@@ -101,6 +101,14 @@ final class WriterJudge {
                                     + " that a broker had refused with " + String.join(" or ", fate.errors),
                             "handle the error of each write, and leave retries and delivery.timeout.ms high enough for a failover"));
         }
+        if (fate.neverStored == 0
+                && writes.stream().allMatch(write -> write.what().error() != null)) {
+            findings.add(finding(
+                    Kind.REFUSED,
+                    "had all its writes refused, at last with "
+                            + writes.getLast().what().error(),
+                    "look for that error in the program's output"));
+        }
         if (fate.abandoned > 0) {
             findings.add(finding(
                     Kind.OPEN_TRANSACTION,
@@ -119,6 +127,9 @@ final class WriterJudge {
 
     List<String> limits() {
         List<String> limits = new ArrayList<>();
+        waits.replacedBy()
+                .ifPresent(next -> limits.add(name + " wrote nothing after a failure. The new client "
+                        + Names.client(next) + " counts as its successor; a fixed client.id would make that certain."));
         if (fate.untraced > 0) {
             limits.add("It is unknown whether " + name + " has given up "
                     + Quantities.countWithCommas(fate.untraced, "refused record")

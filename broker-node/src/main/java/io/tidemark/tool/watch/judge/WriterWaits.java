@@ -27,6 +27,9 @@ final class WriterWaits {
     private final List<Wait> gaps = new ArrayList<>();
     private final List<Wait> ofPartitions = new ArrayList<>();
 
+    /** A producer that is made anew can have another id, so the first write of a new client ends the last gap. */
+    private Optional<Seen<Write>> successor = Optional.empty();
+
     WriterWaits(String client, List<Seen<Write>> writes, Evidence evidence, Scene scene) {
         this.client = client;
         this.scene = scene;
@@ -47,7 +50,9 @@ final class WriterWaits {
             gaps.add(waits.split(taken.get(i - 1).atMs(), taken.get(i).atMs()));
         }
         if (!taken.isEmpty() && scene.healedMs().isPresent() && taken.getLast().atMs() < scene.endMs()) {
-            gaps.add(waits.split(taken.getLast().atMs(), scene.endMs()));
+            successor = evidence.firstWriteOfNewClient(taken.getLast()).filter(write -> write.atMs() < scene.endMs());
+            gaps.add(waits.split(
+                    taken.getLast().atMs(), successor.map(Seen::atMs).orElse(scene.endMs())));
         }
         findWaitsOfPartitions();
     }
@@ -63,7 +68,8 @@ final class WriterWaits {
         for (Seen<Write> write : taken) {
             Long beforeMs = lastMs.put(write.what().place(), write.atMs());
             long waitedMs = write.what().heldMs() + write.what().ageMs() - ages[0];
-            if (beforeMs != null && waitedMs > PROMPT_MS) {
+            // A timestamp from long before the last write is no time of sending.
+            if (beforeMs != null && waitedMs > PROMPT_MS && write.atMs() - waitedMs > beforeMs - PROMPT_MS) {
                 ofPartitions.add(waits.split(Math.max(beforeMs, write.atMs() - waitedMs), write.atMs()));
             }
         }
@@ -75,13 +81,24 @@ final class WriterWaits {
 
     /** The time after the last write counts only if a failure of the cluster began it. */
     Wait longest() {
-        Wait unfinished = unfinished().orElse(null);
+        Wait unfinished = lastInterrupted().orElse(null);
         return Waits.longest(Stream.concat(
                 gaps.stream().filter(gap -> !isAfterLastWrite(gap) || gap.equals(unfinished)), ofPartitions.stream()));
     }
 
     /** Returns the present gap, if the client has written nothing since the cluster failed. */
     Optional<Wait> unfinished() {
+        return lastInterrupted().filter(_ -> successor.isEmpty());
+    }
+
+    /** Returns the client that has taken over after a failure. */
+    Optional<String> replacedBy() {
+        return lastInterrupted()
+                .flatMap(_ -> successor)
+                .map(write -> write.what().producer().client());
+    }
+
+    private Optional<Wait> lastInterrupted() {
         return waits.interrupted(gaps).stream().filter(this::isAfterLastWrite).findFirst();
     }
 
@@ -103,7 +120,7 @@ final class WriterWaits {
     private Finding finding(Wait wait) {
         String name = Names.client(client);
         Sighting.Producer producer = taken.getLast().what().producer();
-        if (isAfterLastWrite(wait)) {
+        if (isAfterLastWrite(wait) && successor.isEmpty()) {
             return new Finding(
                     Finding.Kind.WAITED,
                     client,

@@ -84,6 +84,13 @@ class WatchesTest {
         assertThat(watches.count()).isZero();
     }
 
+    /** The matcher recurses for each optional part, and runs before the handler of each request. */
+    @Test
+    void expressionThatCouldOverflowTheStackIsRefused() {
+        assertThatThrownBy(() -> new WatchedTopics("(a?){1000}".repeat(20), ""))
+                .hasMessageContaining("repeats too much");
+    }
+
     @Test
     void wrongAndSurplusWatchesAreRefused() {
         assertThatThrownBy(() -> watches.authorize(Rights.NONE, AclOperation.DESCRIBE))

@@ -22,6 +22,7 @@ final class Course {
     long nowMs = 1_000_000;
     long ageMs;
     long end;
+    private long start;
     private final List<Seen<?>> seen = new ArrayList<>();
     private final List<Absence> absences = new ArrayList<>();
     private final List<Batch> batches = new ArrayList<>();
@@ -90,6 +91,13 @@ final class Course {
         return later(2_000).see(new Sighting.Leads(List.of(PLACE)));
     }
 
+    /** Retention or the application deletes all records so far. */
+    Course purge() {
+        batches.clear();
+        start = end;
+        return this;
+    }
+
     Course join(String group, long committed) {
         return see(new Sighting.Member("reader", "librdkafka", group))
                 .see(new Sighting.Position("reader", group, PLACE, committed));
@@ -107,7 +115,7 @@ final class Course {
         later(10);
         return new Judge(
                         new Evidence(seen, absences, nowMs),
-                        new Contents(Map.of(PLACE, new StoredLog(0, end, batches)), "key", refused),
+                        new Contents(Map.of(PLACE, new StoredLog(start, end, batches)), "key", refused),
                         new Scene(OptionalLong.of(healedMs), nowMs, stopped, Scene.USUAL_MAX_WAIT_MS))
                 .report("pay");
     }

@@ -4,6 +4,7 @@ import static io.tidemark.tool.watch.judge.Course.SAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Range;
+import io.tidemark.common.watch.Place;
 import io.tidemark.common.watch.Sighting;
 import io.tidemark.common.watch.Sighting.Producer;
 import io.tidemark.tool.watch.judge.StoredLog.Type;
@@ -244,6 +245,96 @@ class JudgeTest {
                 reading(new Course().join("audit", -1)).deliver(0, 10).report();
         assertThat(report.groups()).extracting(WatchReport.Group::readAgain).containsExactly(null, null);
         assertThat(report.limits()).anyMatch(limit -> limit.contains("its own client.id"));
+    }
+
+    /** Java's client numbers its producers if they have no client.id. */
+    @Test
+    void producerThatIsMadeAnewIsNotBlamed() {
+        Course course = new Course()
+                .write(new Producer("producer-1", "apache-kafka-java", -1, 7, null, 30_000), 9)
+                .failOver(0, 0)
+                .write(new Producer("producer-2", "apache-kafka-java", -1, 8, null, 30_000), 600);
+        assertThat(course.findings()).isEmpty();
+    }
+
+    @Test
+    void recordsThatWereFetchedBeforeTheWatchAreNotSkipped() {
+        Place backlog = new Place("pay", 1);
+        Course course = reading(new Course())
+                .see(new Sighting.Commit("reader", "books", backlog, 100, 1, null))
+                .later(5_000)
+                .see(new Sighting.Commit("reader", "books", backlog, 200, 1, null));
+        assertThat(course.findings()).isEmpty();
+    }
+
+    @Test
+    void commitThatDiedWithItsCoordinatorLeavesNoGroupBehind() {
+        Course course = reading(new Course()).write(SAFE, 4).deliver(10, 14).later(3_000);
+        assertThat(course.failOver(0, 0).join("books", 14).later(60_000).findings())
+                .isEmpty();
+    }
+
+    @Test
+    void refusedRecordThatWasStoredAndPurgedIsNotGivenUp() {
+        Course course = new Course().write(SAFE, 3).refuse(SAFE, 50).store(SAFE, 50);
+        assertThat(course.purge().write(SAFE, 3).findings()).isEmpty();
+    }
+
+    @Test
+    void refusalAfterAKillIsNotGivenUp() {
+        Course course = new Course().write(SAFE, 3);
+        course.stopped.add(Range.closedOpen(course.nowMs, course.nowMs + 3_000));
+        assertThat(course.later(500)
+                        .refuse(SAFE, 50)
+                        .later(2_500)
+                        .write(SAFE, 3)
+                        .findings())
+                .isEmpty();
+    }
+
+    @Test
+    void idleClientIsNotBlamedForARecordWithAnOldTimestamp() {
+        Course course = new Course().write(SAFE, 9).later(20_000).failOver(0, 0);
+        course.ageMs = 60_000;
+        course.write(SAFE, 1).ageMs = 0;
+        assertThat(course.write(SAFE, 9).findings()).isEmpty();
+    }
+
+    @Test
+    void groupOfOtherTopicsIsNotBlamedForAReaderWithItsClientId() {
+        Course course = new Course()
+                .see(new Sighting.Member("reader", "librdkafka", "mail"))
+                .write(SAFE, 4)
+                .deliver(0, 4);
+        assertThat(course.failOver(0, 0).write(SAFE, 1).findings()).isEmpty();
+    }
+
+    @Test
+    void groupThatCommitsWithoutAnyFetchHasSkipped() {
+        Course course = new Course().join("books", 0).write(SAFE, 9).commit(9);
+        assertThat(course.findings()).anyMatch(words -> words.startsWith("skipped"));
+    }
+
+    @Test
+    void groupThatJoinsAndNeverReadsIsBehind() {
+        Course course = new Course().join("books", 0).write(SAFE, 9).failOver(0, 0);
+        assertThat(course.write(SAFE, 600).findings()).anyMatch(words -> words.startsWith("behind"));
+    }
+
+    @Test
+    void shortStopOfAProgramHidesNoClientThatNeverWritesAgain() {
+        WatchReport report = stop(new Course().write(SAFE, 9).failOver(0, 0).later(10_000), 100)
+                .later(60_000)
+                .report();
+        assertThat(report.findings())
+                .as("longest wait %s", report.writers().getFirst().longestWait().words())
+                .isNotEmpty();
+    }
+
+    @Test
+    void transactionalClientWhoseWritesAreAllRefusedDoesNotPass() {
+        Course course = new Course().refuse(ATOMIC, 1).later(100).refuse(ATOMIC, 2);
+        assertThat(course.failOver(0, 0).later(60_000).findings()).isNotEmpty();
     }
 
     /** The brokers fail at random moments, and take their last sightings with them. */

@@ -1,4 +1,4 @@
-package io.tidemark.broker.api;
+package io.tidemark.common.pattern;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,4 +1,4 @@
-package io.tidemark.broker.api;
+package io.tidemark.common.pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,2 @@
+/** Bounds the regular expressions that clients and tools send to a broker. */
+package io.tidemark.common.pattern;
