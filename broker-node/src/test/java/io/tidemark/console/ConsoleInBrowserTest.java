@@ -324,6 +324,7 @@ class ConsoleInBrowserTest {
 
     private void sliderShowsThePast() {
         browser.open("history")
+                .showsIn(".incident", "broker 2", "new leaders", "no record is missing")
                 .type("name", "orders-3\n")
                 .shows("Only the events of orders-3")
                 .click("‹ Event");

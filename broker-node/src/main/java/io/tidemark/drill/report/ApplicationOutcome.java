@@ -14,6 +14,7 @@ import io.tidemark.tool.watch.judge.WatchReport.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +22,10 @@ import java.util.stream.Stream;
  *
  * @param faults the steps that kept its programs from their work
  * @param outputs the folder with the output of its programs
+ * @param startMs the start of the load, from which the times of a report count
  */
-public record ApplicationOutcome(WatchReport watch, ApplicationPlan plan, List<Fault> faults, String outputs) {
+public record ApplicationOutcome(
+        WatchReport watch, ApplicationPlan plan, List<Fault> faults, String outputs, long startMs) {
     /** A client or a group, with its figures in words. */
     record Row(String subject, String name, String what, List<String> figures, Wait longestWait, long[] workMs) {}
 
@@ -42,14 +45,14 @@ public record ApplicationOutcome(WatchReport watch, ApplicationPlan plan, List<F
 
     List<Row> rows() {
         return Stream.concat(
-                        watch.writers().stream().map(ApplicationOutcome::row),
-                        watch.groups().stream().map(ApplicationOutcome::row))
+                        watch.writers().stream().map(this::row),
+                        watch.groups().stream().map(this::row))
                 .toList();
     }
 
-    private static Row row(Writer writer) {
+    private Row row(Writer writer) {
         List<String> figures = new ArrayList<>(List.of(
-                "longest time without a write: " + writer.longestWait().words(),
+                "longest time without a write: " + words(writer.longestWait()),
                 "records: " + number(writer.truncated()) + " truncated, " + number(writer.storedTwice())
                         + " stored twice, " + number(writer.refused()) + " refused, " + number(writer.neverStored())
                         + " of those given up"));
@@ -67,24 +70,42 @@ public record ApplicationOutcome(WatchReport watch, ApplicationPlan plan, List<F
                 writer.ackMs());
     }
 
-    private static Row row(Group group) {
+    private Row row(Group group) {
         return new Row(
                 group.group(),
                 Names.group(group.group()),
                 "read " + Quantities.countWithCommas(group.records(), "record") + " through "
                         + Reasons.some(Lists.transform(group.clients(), Names::client)),
                 List.of(
-                        "longest time with lag and without a commit: "
-                                + group.longestWait().words(),
+                        "longest time with lag and without a commit: " + words(group.longestWait()),
                         "records: " + number(group.skipped()) + " skipped, " + number(group.readAgain())
                                 + " sent to it again",
                         "greatest lag: " + Quantities.countWithCommas(group.mostLag(), "record")
+                                + (group.mostLag() == 0 ? "" : " at " + time(group.mostLagAtMs()))
                                 + (group.caughtUpMs() == null
-                                        ? ", which it never committed"
-                                        : ", which it had committed " + Quantities.exactTime(group.caughtUpMs())
+                                        ? "; it never committed them"
+                                        : "; it had caught up with them " + Quantities.exactTime(group.caughtUpMs())
                                                 + " later")),
                 group.longestWait(),
                 group.commitMs());
+    }
+
+    /** Says which partitions the faults have hit; empty if none. */
+    Optional<String> outages() {
+        List<String> each = watch.unavailableMs().entrySet().stream()
+                .map(one -> one.getKey() + " for " + Quantities.exactTime(one.getValue()))
+                .toList();
+        return each.isEmpty()
+                ? Optional.empty()
+                : Optional.of("These partitions were unavailable: " + Reasons.some(each) + ".");
+    }
+
+    private String words(Wait wait) {
+        return wait.words() + (wait.lastedMs() == 0 ? "" : ", from " + time(wait.fromMs()));
+    }
+
+    private String time(long ms) {
+        return TextReport.seconds(ms - startMs).strip();
     }
 
     private static String number(Long count) {

@@ -6,6 +6,7 @@ import static io.tidemark.drill.report.ReportPage.numberCell;
 
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.report.DrillOutcome.Line;
+import io.tidemark.model.Quantities;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,7 +23,11 @@ public final class HtmlReport {
                 outcome.drill(), outcome.kafka() ? "on Kafka" : "", outcome.held(), outcome.run(), outcome.startMs());
         page.introduce(String.format(
                 Locale.ROOT,
-                "%,d records acknowledged with acks=all, %,d with acks=1, in %.1f s of load.",
+                "%s%,d records acknowledged with acks=all, %,d with acks=1, in %.1f s of load.",
+                outcome.application()
+                        .map(one -> "The application has "
+                                + Quantities.count(one.failures().size(), "finding") + ". The drill's own clients had ")
+                        .orElse(""),
                 outcome.acked(),
                 outcome.ackedOne(),
                 (outcome.endMs() - outcome.startMs()) / 1000.0));
@@ -45,7 +50,7 @@ public final class HtmlReport {
     }
 
     private static void application(ReportPage page, ApplicationOutcome application) {
-        page.add("<h2>The application</h2>\n<table>\n");
+        page.add("<h2>The application</h2>\n<p>" + escape(application.outages().orElse("")) + "</p>\n<table>\n");
         application
                 .watch()
                 .findings()

@@ -51,6 +51,10 @@ public final class TextReport {
     public static String findings(DrillOutcome outcome) {
         StringBuilder text = new StringBuilder();
         text.append(outcome.drill().promise()).append("\n\n");
+        text.append(
+                outcome.application().isPresent()
+                        ? "the cluster, under the drill's own load (the application follows below):\n"
+                        : "");
         for (Line line : outcome.lines()) {
             text.append(measure(line, line.measure().meaning()));
             examples(text, outcome.examples().getOrDefault(line.measure(), List.of()));
@@ -104,6 +108,7 @@ public final class TextReport {
     private static String application(ApplicationOutcome application) {
         StringBuilder text = new StringBuilder(
                 "\nthe application (the output of its programs is in " + application.outputs() + "):\n");
+        application.outages().ifPresent(words -> text.append("  " + words + "\n"));
         for (ApplicationOutcome.Row row : application.rows()) {
             text.append("  " + row.name() + " " + row.what() + "\n");
             examples(text, row.figures());

@@ -1,11 +1,15 @@
 package io.tidemark.drill.report;
 
 import com.google.common.base.CharMatcher;
+import io.tidemark.drill.plan.ApplicationOptions;
 import io.tidemark.drill.report.DrillOutcome.Line;
 import io.tidemark.tool.watch.judge.Finding;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
@@ -44,24 +48,29 @@ public final class XmlReport {
         return new Case("cluster", line.measure().key() + where, line.failsTheDrill() ? words : null, words);
     }
 
+    /** A client, a group and the check each have one case, whose name stays whether it passes or not. */
     private static void addCases(ApplicationOutcome application, List<Case> cases) {
-        for (ApplicationOutcome.Row row : application.rows()) {
-            if (application.failures().stream()
-                    .noneMatch(finding -> finding.subject().equals(row.subject()))) {
-                cases.add(new Case(
-                        "application", row.name(), null, row.what() + "\n" + String.join("\n", row.figures())));
+        Map<String, String> outputs = new LinkedHashMap<>();
+        Map<String, String> failures = new HashMap<>();
+        List<ApplicationOutcome.Row> rows = application.rows();
+        rows.forEach(row -> outputs.put(row.name(), row.what() + "\n" + String.join("\n", row.figures())));
+        application.plan().check().ifPresent(_ -> outputs.putIfAbsent(ApplicationOptions.CHECK, ""));
+        for (Finding finding : application.watch().findings()) {
+            String name = rows.stream()
+                    .filter(row -> row.subject().equals(finding.subject())
+                            && finding.seen().startsWith(row.name()))
+                    .map(ApplicationOutcome.Row::name)
+                    .findFirst()
+                    .orElse(
+                            finding.kind() == Finding.Kind.CHECK
+                                    ? ApplicationOptions.CHECK
+                                    : finding.kind().key() + " " + finding.subject());
+            outputs.merge(name, application.fails(finding) ? "" : "\nallowed: " + finding.words(), String::concat);
+            if (application.fails(finding)) {
+                failures.merge(name, finding.words(), (first, second) -> first + "; " + second);
             }
         }
-        for (Finding finding : application.watch().findings()) {
-            String name = finding.kind().key() + " of " + finding.subject();
-            cases.add(
-                    application.fails(finding)
-                            ? new Case("application", name, finding.words(), "")
-                            : new Case("application", name, null, "allowed: " + finding.words()));
-        }
-        if (application.checkPassed()) {
-            cases.add(new Case("application", "check", null, ""));
-        }
+        outputs.forEach((name, output) -> cases.add(new Case("application", name, failures.get(name), output)));
     }
 
     private static String write(DrillOutcome outcome, List<Case> cases) throws XMLStreamException {
@@ -85,7 +94,8 @@ public final class XmlReport {
             if (one.failure() != null) {
                 xml.writeEmptyElement("failure");
                 xml.writeAttribute("message", ILLEGAL.replaceFrom(one.failure(), '?'));
-            } else if (!one.output().isEmpty()) {
+            }
+            if (!one.output().isEmpty()) {
                 xml.writeStartElement("system-out");
                 xml.writeCharacters(ILLEGAL.replaceFrom(one.output(), '?'));
                 xml.writeEndElement();

@@ -1,5 +1,7 @@
 package io.tidemark.drill.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.collect.Range;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.common.client.Reasons;
@@ -19,6 +21,7 @@ import io.tidemark.tool.watch.judge.Names;
 import io.tidemark.tool.watch.judge.Scene;
 import io.tidemark.tool.watch.judge.WatchReport;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +53,7 @@ final class ApplicationRun implements AutoCloseable {
     private static final int RECOVERY_S = 60;
 
     private static final int CHECK_S = 600;
+    private static final int SHOWN_BYTES = 1_000;
     private static final double LOOKS_PER_SECOND = 2;
 
     private final Drill drill;
@@ -185,7 +189,8 @@ final class ApplicationRun implements AutoCloseable {
                                 .toList()),
                 plan,
                 programs.faults(),
-                outputs.toString());
+                outputs.toString(),
+                startMs);
     }
 
     private Optional<Finding> check(String command, String json) {
@@ -199,6 +204,9 @@ final class ApplicationRun implements AutoCloseable {
         Path output = programs.output(ApplicationOptions.CHECK);
         try (Program check = programs.start(command, Map.of("TIDEMARK_FAULTS", faults.toString()), faults, output)) {
             OptionalInt status = check.await(CHECK_S);
+            if (status.orElse(-1) != 0) {
+                showEnd(output);
+            }
             return status.orElse(-1) == 0
                     ? Optional.empty()
                     : Optional.of(new Finding(
@@ -208,6 +216,16 @@ final class ApplicationRun implements AutoCloseable {
                                     ? "the check did not end within " + CHECK_S + " s"
                                     : "the check ended with status " + status.getAsInt(),
                             "its output says why, in " + output));
+        }
+    }
+
+    /** The output may quote records, so it goes to the terminal, and not into the report. */
+    private static void showEnd(Path output) {
+        try (InputStream bytes = Files.newInputStream(output)) {
+            bytes.skipNBytes(Math.max(0, Files.size(output) - SHOWN_BYTES));
+            System.out.print(new String(bytes.readAllBytes(), UTF_8).indent(11));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

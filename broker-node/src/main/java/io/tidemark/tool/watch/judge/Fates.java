@@ -219,7 +219,8 @@ final class Fates {
         Wait idle = new Waits(
                         evidence,
                         scene,
-                        evidence.outages(List.of(last.what().place(), evidence.coordinatorOfTransactions(id))))
+                        evidence.outages(List.of(last.what().place(), evidence.coordinatorOfTransactions(id))),
+                        Set.of())
                 .split(last.atMs(), untilMs);
         if (!byClient && idle.clientMs() > scene.maxWaitMs()) {
             fate.abandoned++;

@@ -1,5 +1,6 @@
 package io.tidemark.tool.watch.judge;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import io.tidemark.common.watch.Place;
 import io.tidemark.common.watch.Sighting.Commit;
@@ -11,6 +12,7 @@ import io.tidemark.tool.watch.judge.Finding.Kind;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,7 +36,9 @@ final class GroupJudge {
     private final SortedMap<Place, GroupPartition> partitions = new TreeMap<>();
     private final LagCourse lag;
     private final Waits waits;
-    private final List<Wait> gaps;
+
+    /** The gaps of the whole group, and those of each partition: it may go on with some while it waits for another. */
+    private final List<List<Wait>> gaps;
 
     GroupJudge(String group, List<Seen<Delivery>> deliveries, Evidence evidence, Contents contents, Scene scene) {
         this.group = group;
@@ -65,11 +69,34 @@ final class GroupJudge {
         lag = new LagCourse(partitions, scene);
         Set<Place> needed = new HashSet<>(partitions.keySet());
         needed.add(evidence.coordinatorOfGroup(group));
-        waits = new Waits(evidence, scene, evidence.outages(needed));
+        waits = new Waits(
+                evidence,
+                scene,
+                evidence.outages(needed),
+                Stream.<Seen<?>>concat(deliveries.stream(), commits.stream())
+                        .map(Seen::broker)
+                        .collect(Collectors.toSet()));
         commits.forEach(commit -> waits.held(commit, commit.what().heldMs()));
-        gaps = lag.gaps().stream()
-                .map(gap -> waits.split(gap.lowerEndpoint(), gap.upperEndpoint()))
+        gaps = Stream.concat(
+                        Stream.of(lag),
+                        partitions.entrySet().stream().map(one -> new LagCourse(Map.ofEntries(one), scene)))
+                .map(this::gapsOf)
                 .toList();
+    }
+
+    /** The time until the first commit is that of the group's start, unless the cluster has failed in it. */
+    private List<Wait> gapsOf(LagCourse course) {
+        List<Wait> all = Lists.transform(course.gaps(), gap -> waits.split(gap.lowerEndpoint(), gap.upperEndpoint()));
+        boolean starting =
+                all.size() > 1 && all.getFirst().clientMs() == all.getFirst().lastedMs();
+        return List.copyOf(all.subList(starting ? 1 : 0, all.size()));
+    }
+
+    Optional<String> afterStop() {
+        return waits.afterStop(
+                name,
+                gaps.getFirst(),
+                " A group also waits for a killed member until its session.timeout.ms, unless it has a group.instance.id.");
     }
 
     WatchReport.Group figures(boolean confused) {
@@ -77,10 +104,11 @@ final class GroupJudge {
                 group,
                 List.copyOf(clients),
                 sum(GroupPartition::received),
-                Waits.longest(gaps.stream()),
+                Waits.longest(gaps.stream().flatMap(List::stream)),
                 sum(GroupJudge::skipped),
                 confused ? null : sum(GroupPartition::readAgain),
                 lag.most(),
+                lag.mostAtMs(),
                 lag.caughtUpMs(),
                 lag.commitMs());
     }
@@ -154,21 +182,20 @@ final class GroupJudge {
 
     /** A group may also wait for a rebalance or for an open transaction, so only a silent broker counts against it. */
     private Optional<Finding> waiting() {
-        Set<Integer> used = Stream.<Seen<?>>concat(deliveries.stream(), commits.stream())
-                .map(Seen::broker)
-                .collect(Collectors.toSet());
         String software = evidence.all(Member.class)
                 .map(Seen::what)
                 .filter(member -> member.group().equals(group))
                 .map(Member::software)
                 .findFirst()
                 .orElse("");
-        return waits.excessive(gaps).stream()
+        return gaps.stream()
+                .flatMap(own -> waits.excessive(own).stream())
                 .sorted(Comparator.comparingLong(Wait::clientMs).reversed())
-                .flatMap(wait -> waits
-                        .silentBroker(wait, used)
-                        .map(broker -> Waits.forSilence(group, name, wait, broker, software, 0))
-                        .stream())
+                .flatMap(
+                        wait -> waits
+                                .silentBroker(wait)
+                                .map(broker -> Waits.forSilence(group, name, wait, broker, software, 0))
+                                .stream())
                 .findFirst();
     }
 }

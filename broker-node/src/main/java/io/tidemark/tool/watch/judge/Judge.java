@@ -2,7 +2,6 @@ package io.tidemark.tool.watch.judge;
 
 import com.google.common.collect.Maps;
 import io.tidemark.common.client.Reasons;
-import io.tidemark.common.watch.Place;
 import io.tidemark.common.watch.Sighting;
 import io.tidemark.common.watch.Sighting.Write;
 import io.tidemark.model.Quantities;
@@ -10,10 +9,8 @@ import io.tidemark.tool.watch.judge.Finding.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Judges all clients and groups of a watch. A finding claims only what a broker has seen, or a log holds. */
@@ -74,6 +71,7 @@ public final class Judge {
         groups.forEach((group, judge) -> {
             groupFigures.add(judge.figures(readers.isConfused(group)));
             findings.addAll(judge.findings());
+            judge.afterStop().ifPresent(limits::add);
             if (readers.isConfused(group)) {
                 limits.add("The fetches of " + Names.group(group)
                         + " look like those of another group, which may hide skipped"
@@ -95,21 +93,29 @@ public final class Judge {
                             + "' than the watch could take, or one that it could not read",
                     "watch fewer topics, or lower the load"));
         }
+        SortedMap<String, Long> unavailableMs = unavailableMs();
+        if (unavailableMs.isEmpty() && !(writes.isEmpty() && groups.isEmpty())) {
+            limits.add(
+                    "No partition of the application was unavailable, so this run does not show how it takes a failover.");
+        }
         limits.addAll(limits());
-        return new WatchReport(writerFigures, groupFigures, findings, limits);
+        return new WatchReport(unavailableMs, writerFigures, groupFigures, findings, limits);
+    }
+
+    private SortedMap<String, Long> unavailableMs() {
+        SortedMap<String, Long> times = new TreeMap<>();
+        Stream.concat(
+                        evidence.written().stream(),
+                        evidence.all(Sighting.Delivery.class)
+                                .map(one -> one.what().place()))
+                .distinct()
+                .forEach(place -> times.put(place.toString(), Waits.length(evidence.outages(List.of(place)))));
+        times.values().removeIf(ms -> ms == 0);
+        return times;
     }
 
     private List<String> limits() {
         List<String> limits = new ArrayList<>();
-        Set<Place> used = Stream.concat(
-                        evidence.written().stream(),
-                        evidence.all(Sighting.Delivery.class)
-                                .map(one -> one.what().place()))
-                .collect(Collectors.toSet());
-        if (!used.isEmpty() && evidence.outages(used).isEmpty()) {
-            limits.add(
-                    "No partition of the application was unavailable, so this run does not show how it takes a failover.");
-        }
         evidence.absences().stream()
                 .filter(Absence::forgot)
                 .forEach(absence -> limits.add("Broker " + absence.broker()

@@ -73,6 +73,10 @@ final class LagCourse {
         return most;
     }
 
+    long mostAtMs() {
+        return mostAtMs;
+    }
+
     /** Returns the time from the greatest lag until the group had committed those records; null if it has not. */
     Long caughtUpMs() {
         long doneMs = mostAtMs;

@@ -29,8 +29,14 @@ final class Waits {
     private final Scene scene;
     private final RangeSet<Long> trouble;
     private final RangeSet<Long> stopped;
+    private final List<Absence> silent;
 
-    Waits(Evidence evidence, Scene scene, RangeSet<Long> outages) {
+    /** @param brokers those that the client has used */
+    Waits(Evidence evidence, Scene scene, RangeSet<Long> outages, Set<Integer> brokers) {
+        this.silent = evidence.absences().stream()
+                .filter(absence ->
+                        brokers.contains(absence.broker()) && absence.goneMs() - absence.fromMs() > SILENT_MS)
+                .toList();
         this.evidence = evidence;
         this.scene = scene;
         this.trouble = outages;
@@ -60,7 +66,7 @@ final class Waits {
                 gap.upperEndpoint() - fromMs - excusedMs);
     }
 
-    private static long length(RangeSet<Long> times) {
+    static long length(RangeSet<Long> times) {
         return times.asRanges().stream()
                 .mapToLong(one -> one.upperEndpoint() - one.lowerEndpoint())
                 .sum();
@@ -74,9 +80,14 @@ final class Waits {
         LongSummaryStatistics calm = calm(gaps);
         return gaps.stream()
                 .filter(gap -> calm.getCount() >= RHYTHM && (gap.stoppedMs() == 0 || gap.toMs() == scene.endMs()))
-                .filter(gap -> trouble.intersects(
-                        Range.closedOpen(gap.fromMs(), Math.min(gap.toMs(), gap.fromMs() + calm.getMax() + HELD_MS))))
+                .filter(gap -> isDisturbed(gap.fromMs(), Math.min(gap.toMs(), gap.fromMs() + calm.getMax() + HELD_MS)))
                 .toList();
+    }
+
+    /** A client can still turn to a silent broker when others lead its partitions already. */
+    private boolean isDisturbed(long fromMs, long toMs) {
+        return trouble.intersects(Range.closedOpen(fromMs, toMs))
+                || silent.stream().anyMatch(absence -> absence.fromMs() < toMs && fromMs < absence.goneMs());
     }
 
     /** Returns those of the {@link #interrupted} gaps to which the client has added too much beyond its rhythm. */
@@ -90,21 +101,30 @@ final class Waits {
     /** The last gap may be the end of the client's work, and so says nothing about its rhythm. */
     private LongSummaryStatistics calm(List<Wait> gaps) {
         return gaps.stream()
-                .filter(gap -> gap.clientMs() == gap.lastedMs() && gap.toMs() < scene.endMs())
+                .filter(gap ->
+                        gap.stoppedMs() == 0 && !isDisturbed(gap.fromMs(), gap.toMs()) && gap.toMs() < scene.endMs())
                 .mapToLong(Wait::lastedMs)
                 .summaryStatistics();
     }
 
-    /** Returns one of these brokers that was silent when the wait began, and for long enough to be its cause. */
-    Optional<Integer> silentBroker(Wait wait, Set<Integer> brokers) {
+    /** Returns a broker that was silent during the wait, for long enough to be its cause. */
+    Optional<Integer> silentBroker(Wait wait) {
         Range<Long> gap = Range.closedOpen(wait.fromMs(), wait.toMs());
-        return evidence.absences().stream()
-                .filter(absence -> brokers.contains(absence.broker()))
+        return silent.stream()
                 .filter(absence ->
                         length(TreeRangeSet.create(List.of(absence.silence())).subRangeSet(gap))
                                 > wait.clusterMs() + SILENT_MS)
                 .map(Absence::broker)
                 .findFirst();
+    }
+
+    /** Returns a note if the client has added much to a gap that does not count, because a program was stopped in it. */
+    Optional<String> afterStop(String name, List<Wait> gaps, String hint) {
+        return gaps.stream()
+                .filter(gap -> gap.stoppedMs() > 0 && gap.toMs() < scene.endMs() && gap.clientMs() > scene.maxWaitMs())
+                .max(Comparator.comparingLong(Wait::clientMs))
+                .map(gap -> "After a program was stopped, " + name + " took " + Quantities.exactTime(gap.clientMs())
+                        + " more. That is no finding, because it includes the program's start." + hint);
     }
 
     static Wait longest(Stream<Wait> waits) {
@@ -118,10 +138,13 @@ final class Waits {
                 Finding.Kind.WAITED,
                 subject,
                 name + " waited " + Quantities.exactTime(wait.lastedMs()) + " for the silent broker " + broker
-                        + ", although the cluster was unavailable for only " + Quantities.exactTime(wait.clusterMs()),
+                        + (wait.clusterMs() == 0
+                                ? ", although other brokers had taken over"
+                                : ", although the cluster was unavailable for only "
+                                        + Quantities.exactTime(wait.clusterMs())),
                 librdkafka
-                        ? "lower socket.timeout.ms and socket.connection.setup.timeout.ms"
+                        ? "lower socket.timeout.ms and socket.connection.setup.timeout.ms to about 2000"
                         : "lower request.timeout.ms" + (timeoutMs > 0 ? ", which is " + timeoutMs + "," : "")
-                                + " and socket.connection.setup.timeout.ms");
+                                + " and socket.connection.setup.timeout.ms to about 2000");
     }
 }

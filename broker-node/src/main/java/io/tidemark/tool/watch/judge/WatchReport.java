@@ -2,14 +2,21 @@ package io.tidemark.tool.watch.judge;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
  * All that a watch has found out. It has no content of any record.
  *
+ * @param unavailableMs for how long each partition of the application was unavailable in all, if it ever was
  * @param limits what the watch cannot know, a sentence each
  */
-public record WatchReport(List<Writer> writers, List<Group> groups, List<Finding> findings, List<String> limits) {
+public record WatchReport(
+        SortedMap<String, Long> unavailableMs,
+        List<Writer> writers,
+        List<Group> groups,
+        List<Finding> findings,
+        List<String> limits) {
     /**
      * A client that has written. The counts are of records, except those of transactions.
      *
@@ -49,12 +56,17 @@ public record WatchReport(List<Writer> writers, List<Group> groups, List<Finding
             long skipped,
             Long readAgain,
             long mostLag,
+            long mostLagAtMs,
             Long caughtUpMs,
             @JsonIgnore long[] commitMs) {}
 
     /** Returns this report with further findings. */
     public WatchReport with(List<Finding> more) {
         return new WatchReport(
-                writers, groups, Stream.concat(findings.stream(), more.stream()).toList(), limits);
+                unavailableMs,
+                writers,
+                groups,
+                Stream.concat(findings.stream(), more.stream()).toList(),
+                limits);
     }
 }

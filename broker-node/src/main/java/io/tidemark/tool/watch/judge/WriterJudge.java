@@ -127,6 +127,7 @@ final class WriterJudge {
 
     List<String> limits() {
         List<String> limits = new ArrayList<>();
+        waits.afterStop().ifPresent(limits::add);
         waits.replacedBy()
                 .ifPresent(next -> limits.add(name + " wrote nothing after a failure. The new client "
                         + Names.client(next) + " counts as its successor; a fixed client.id would make that certain."));

@@ -44,7 +44,11 @@ final class WriterWaits {
                 needed.add(evidence.coordinatorOfTransactions(id));
             }
         }
-        waits = new Waits(evidence, scene, evidence.outages(needed));
+        waits = new Waits(
+                evidence,
+                scene,
+                evidence.outages(needed),
+                writes.stream().map(Seen::broker).collect(Collectors.toSet()));
         writes.forEach(write -> waits.held(write, write.what().heldMs()));
         for (int i = 1; i < taken.size(); i++) {
             gaps.add(waits.split(taken.get(i - 1).atMs(), taken.get(i).atMs()));
@@ -91,6 +95,10 @@ final class WriterWaits {
         return lastInterrupted().filter(_ -> successor.isEmpty());
     }
 
+    Optional<String> afterStop() {
+        return waits.afterStop(Names.client(client), gaps, "");
+    }
+
     /** Returns the client that has taken over after a failure. */
     Optional<String> replacedBy() {
         return lastInterrupted()
@@ -110,7 +118,8 @@ final class WriterWaits {
         return Stream.concat(
                         waits.excessive(gaps).stream(),
                         ofPartitions.stream()
-                                .filter(wait -> wait.clusterMs() > 0
+                                .filter(wait -> (wait.clusterMs() > 0
+                                                || waits.silentBroker(wait).isPresent())
                                         && wait.stoppedMs() == 0
                                         && wait.clientMs() > scene.maxWaitMs()))
                 .max(Comparator.comparingLong(Wait::clientMs))
@@ -129,11 +138,7 @@ final class WriterWaits {
                             + Quantities.exactTime(wait.clusterMs()),
                     "look for its error in the program's output; a producer must go on, or be made anew, after a failed write");
         }
-        Set<Integer> used = taken.stream()
-                .filter(write -> write.atMs() < wait.toMs())
-                .map(Seen::broker)
-                .collect(Collectors.toSet());
-        return waits.silentBroker(wait, used)
+        return waits.silentBroker(wait)
                 .map(broker -> Waits.forSilence(client, name, wait, broker, producer.software(), producer.timeoutMs()))
                 .orElseGet(() -> new Finding(
                         Finding.Kind.WAITED,

@@ -212,6 +212,32 @@ class JudgeTest {
         assertThat(findings).hasSize(finding == null ? 0 : 1).allMatch(words -> words.contains(finding), finding + "");
     }
 
+    /** It has written to other partitions during the failover, and only then turns to the former leader. */
+    @Test
+    void waitForASilentBrokerCountsAlsoIfItBeginsAfterTheFailover() {
+        Course course = new Course()
+                .write(SAFE, 9)
+                .failOver(0, 20_000)
+                .write(SAFE, 1)
+                .later(18_000)
+                .write(SAFE, 9);
+        assertThat(course.findings())
+                .singleElement()
+                .asString()
+                .contains("waited 18.1 s for the silent broker 1, although other brokers");
+    }
+
+    @Test
+    void slowReturnOfAGroupAfterAKillIsExplained() {
+        Course course =
+                reading(new Course()).write(SAFE, 1).deliver(10, 11).commit(11).write(SAFE, 1);
+        WatchReport report =
+                stop(course, 3_000).later(27_000).deliver(11, 12).commit(12).report();
+        assertThat(report.findings()).isEmpty();
+        assertThat(report.limits())
+                .anyMatch(note -> note.contains("took 27.0 s more") && note.contains("session.timeout.ms"));
+    }
+
     @Test
     void waitIsSplitBetweenClusterAndClient() {
         Wait wait = new Course()
