@@ -54,6 +54,7 @@ final class ApplicationRun implements AutoCloseable {
 
     private static final int CHECK_S = 600;
     private static final int SHOWN_BYTES = 1_000;
+    private static final String MARK = ".made-by-a-drill";
     private static final double LOOKS_PER_SECOND = 2;
 
     private final Drill drill;
@@ -66,7 +67,7 @@ final class ApplicationRun implements AutoCloseable {
     private Watcher watcher;
     private long healedMs;
 
-    /** @param outputs the folder for the output of the programs, which is emptied */
+    /** @param outputs the folder for the output of the programs */
     ApplicationRun(Drill drill, DrillCluster cluster, Path work, Path outputs, Consumer<String> tell)
             throws IOException {
         this.drill = drill;
@@ -75,8 +76,20 @@ final class ApplicationRun implements AutoCloseable {
         this.work = work.toAbsolutePath();
         this.outputs = outputs;
         this.tell = tell;
-        DrillCluster.emptyDirectory(Files.createDirectories(outputs));
+        renew(outputs);
         this.programs = new Programs(plan.programs(), variables(), outputs, tell);
+    }
+
+    /** Empties the folder of an earlier run. One of the user's could have the same name, and must stay. */
+    static void renew(Path outputs) throws IOException {
+        try (Stream<Path> files = Files.list(Files.createDirectories(outputs))) {
+            if (files.findAny().isPresent() && !Files.exists(outputs.resolve(MARK))) {
+                throw new DrillException(
+                        "no drill has made the folder " + outputs + "; choose another place with --report");
+            }
+        }
+        DrillCluster.emptyDirectory(outputs);
+        Files.createFile(outputs.resolve(MARK));
     }
 
     /** A secured cluster has the files of the drill's user already. */

@@ -33,24 +33,29 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks each broker for its sightings ten times a second, on a thread of its own. A killed broker thus takes little with it,
  * and the polls show when a broker was silent.
  */
 final class Polls implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Polls.class);
     private static final long EVERY_MS = 100;
     private static final long LOOK_UP_EVERY_MS = 2_000;
     private static final int ANSWER_MS = 5_000;
@@ -125,7 +130,7 @@ final class Polls implements AutoCloseable {
                     });
                 }
                 nodes.keySet().forEach(this::send);
-                brokers.poll(EVERY_MS / 4);
+                poll();
                 for (int broker : List.copyOf(sent.keySet())) {
                     if (sent.get(broker).answer().isDone()) {
                         receive(broker, sent.remove(broker));
@@ -134,6 +139,15 @@ final class Polls implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             failure = e instanceof KafkaException known ? known : new KafkaException("the watch has failed: " + e, e);
+        }
+    }
+
+    /** The login has worked before. A broker that refuses it now, as with an expired certificate, counts as silent. */
+    private void poll() {
+        try {
+            brokers.poll(EVERY_MS / 4);
+        } catch (AuthenticationException e) {
+            LOG.debug("a broker refuses the login of the watch", e);
         }
     }
 
@@ -147,7 +161,9 @@ final class Polls implements AutoCloseable {
                 .setResourceType(ConfigResource.Type.TOPIC.id())
                 .setResourceName(resource + contact(broker).position() + (last ? "&end=true" : ""));
         var request = new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(List.of(asked)));
-        sent.put(broker, new Sent(nowMs, last, brokers.send(broker, request)));
+        sent.put(
+                broker,
+                new Sent(nowMs, last, brokers.send(broker, request).orTimeout(2 * ANSWER_MS, TimeUnit.MILLISECONDS)));
     }
 
     private synchronized Contact contact(int broker) {

@@ -40,6 +40,7 @@ class ApplicationDrillTest {
               - {after: 2s, do: stop-app, app: shop}
               - {after: 0s, do: run, command: echo ran > "$TIDEMARK_DRILL_DIR/ran"}
               - {after: 0s, do: start-app}
+              - {after: 0s, do: restart, node: leader of pay-0}
             length: 1s
             """;
 
@@ -51,7 +52,7 @@ class ApplicationDrillTest {
         Files.writeString(folder.resolve("own.yaml"), OWN);
         String output =
                 new Scripts(folder, Map.of()).expect(0, "drill", "run", "own.yaml", "--secure", "--report", "r");
-        assertThat(output).contains("the check has passed", "No partition of the application was unavailable");
+        assertThat(output).contains("the check has passed", "These partitions were unavailable: pay-0");
         assertThat(Files.readAllLines(folder.resolve("r/own-app/shop.log")))
                 .containsSubsequence("started", "stopped", "started", "stopped");
         assertThat(folder.resolve("r/own-app/ran")).hasContent("ran");
