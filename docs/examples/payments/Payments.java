@@ -98,6 +98,10 @@ public final class Payments {
             throw new IllegalStateException("cannot read the client's file", e);
         }
         settings.put("client.id", name);
+        // By default a commit gives up after one minute of an outage, and a write after two.
+        settings.put("max.block.ms", "600000");
+        settings.put("delivery.timeout.ms", "600000");
+        settings.put("transaction.timeout.ms", "600000");
         settings.putAll(timeouts);
         settings.putAll(more);
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());

@@ -33,7 +33,7 @@ def main() -> None:
         consumer.assign(partitions)
 
     # Mistake 6: librdkafka has no idempotence by default, so a retry can store a receipt twice.
-    receipts = Producer(settings("receipts", {"enable.idempotence": MENDED}))
+    receipts = Producer(settings("receipts", {"enable.idempotence": MENDED, "delivery.timeout.ms": 600000}))
     consumer = Consumer(
         settings(
             "ledger",

@@ -1,5 +1,7 @@
 package io.tidemark.drill.plan;
 
+import java.util.List;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +29,8 @@ class TablesReaderTest {
 
     @Test
     void tableIsACompactedTopicWithThePrefixOfTheRun() {
-        Drill drill = DrillReader.read("example.yaml", SOUND, null, "run-");
+        Layout running = new Layout(List.of(1, 2, 3), List.of(101), Map.of());
+        Drill drill = DrillReader.read("example.yaml", SOUND, running, "run-");
 
         assertThat(drill.workload().tables()).singleElement().satisfies(table -> {
             assertThat(table.name()).isEqualTo("run-accounts");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A drill deletes only the output of an earlier drill. */
-@Tag("core")
+@Tag("cluster")
 class ApplicationRunTest {
     @TempDir
     Path folder;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A watch is bounded in memory and in time, needs the operator's rights, and loses nothing with a lost answer. */
-@Tag("core")
+@Tag("cluster")
 class WatchesTest {
     private static final Sighting ABORT = new Sighting.Abort("t");
 
