@@ -274,8 +274,9 @@ run_drill() {
   fi
   # Keeps the logs, which may show what went wrong; everything else of the cluster is deleted.
   if [[ $status -ne 0 && $status -ne 2 && -d $work/$name/cluster/logs ]]; then
-    rm -rf "$report/$name-logs"
-    cp -r "$work/$name/cluster/logs" "$report/$name-logs"
+    # The user may have a folder of that name, so only the logs of an earlier run go.
+    rm -rf "$report/$name-logs"/{runner,node-[0-9]*}
+    cp -r "$work/$name/cluster/logs/." "$report/$name-logs"
     echo "the logs of nodes and clients: $report/$name-logs"
   fi
   destroy
