@@ -12,6 +12,7 @@ steps:
 length: 25s
 expect:
   unavailable-ms: {most: 10000}
+# Kafka's changes are seen through its brokers, and the resumed one reports its old leaders, as in leader-paused.
 expect-on-kafka:
   unexplained: any
   unavailable-ms: {most: 25000}

@@ -1,2 +1,2 @@
-/** What a broker tells the tool that watches an application's topics and groups. It travels as JSON. */
+/** Holds the messages that a broker sends, as JSON, to the tool that watches an application's topics and groups. */
 package io.tidemark.common.watch;

@@ -33,9 +33,8 @@ public record ApplicationPlan(
     }
 
     static Optional<String> problem(Drill drill) {
-        if (drill.application().isEmpty()) {
-            return Optional.empty();
-        }
-        return drill.source().map(_ -> "a drill with a source cannot have an application");
+        return drill.application()
+                .flatMap(_ -> drill.source())
+                .map(_ -> "a drill with a source cannot have an application");
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a drill has found out about the user's application.
+ * Holds a drill's figures and findings for the user's application.
  *
  * @param faults the steps that kept its programs from their work
  * @param outputs the folder with the output of its programs

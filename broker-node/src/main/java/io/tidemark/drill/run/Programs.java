@@ -88,7 +88,7 @@ final class Programs implements AutoCloseable {
         return () -> step.action().remedy().ifPresent(remedy -> names.forEach(name -> act(remedy, name)));
     }
 
-    /** What the command leaves running goes on until the drill ends. */
+    /** The command's background processes go on until the drill ends. */
     private void runCommand(Step step) {
         tell.accept("run the command in line " + step.line());
         Path output = output("line." + step.line());

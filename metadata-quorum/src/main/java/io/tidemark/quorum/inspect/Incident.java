@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * reads the log. Times are those of the entries.
  */
 final class Incident {
-    /** What one topic has suffered. The sets have the numbers of partitions. */
+    /** Holds the cost for one topic. The sets have the numbers of partitions. */
     static final class Cost {
         final BitSet moved = new BitSet();
         final BitSet stopped = new BitSet();
@@ -55,7 +55,7 @@ final class Incident {
     final SortedMap<String, Cost> costs = new TreeMap<>();
     final Set<String> waivers = new TreeSet<>();
 
-    // What is still wrong.
+    // These brokers, disks and partitions have not recovered yet.
     final SortedSet<Integer> away = new TreeSet<>();
     final Map<String, Integer> offlineDisks = new HashMap<>();
     final Map<Part, Set<Integer>> outOfSync = new HashMap<>();

@@ -45,7 +45,7 @@ final class Incidents implements Timeline.Visitor {
         return all;
     }
 
-    /** What is wrong in the first known state has an unknown beginning. */
+    /** Opens an incident for the failures that this state has already. Their beginning is unknown. */
     @Override
     public void known(ClusterImage image) {
         index = image.index();

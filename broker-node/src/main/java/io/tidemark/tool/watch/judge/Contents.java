@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What was read back after a watch.
+ * Holds the logs that were read back after a watch, and the hashes of the refused records.
  *
  * @param logs of the partitions to which clients have written
  * @param identity names the key or header that identifies a record, such as "key"; null if the user has named none

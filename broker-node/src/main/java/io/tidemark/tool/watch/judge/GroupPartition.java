@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What one group has received and committed of one partition. Its lists are in the order of time. */
+/** Judges the fetches and commits of one group in one partition. Its lists are in the order of time. */
 final class GroupPartition {
     final List<Seen<Delivery>> deliveries = new ArrayList<>();
     final List<Seen<Position>> positions = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What only the caller of a watch knows about the application.
+ * Gives the judge the times and the limit that only the caller of a watch knows.
  *
  * @param healedMs the end of the last fault, if the application has had time to recover from it. Else a client that stays
  *     silent or behind may just have been closed, and is not judged for that.

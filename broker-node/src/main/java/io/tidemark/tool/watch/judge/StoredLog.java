@@ -11,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** What a partition holds of the time of a watch, as it was read back at the end. */
+/** Holds the batches that a partition has stored during a watch, as they were read back at its end. */
 public final class StoredLog {
     /** Stands for a partition to which nobody was seen to write. */
     static final StoredLog UNREAD = new StoredLog(Long.MAX_VALUE, Long.MAX_VALUE, List.of());
