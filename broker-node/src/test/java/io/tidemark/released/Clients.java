@@ -40,9 +40,7 @@ final class Clients implements AutoCloseable {
                     .all()
                     .get();
         }
-        try (KafkaProducer<String, String> producer = producer(Map.of("bootstrap.servers", bootstrap))) {
-            producer.send(new ProducerRecord<>(TOPIC, "key", "value")).get();
-        }
+        produce();
         Map<String, Object> member = Map.of(
                 "bootstrap.servers", bootstrap,
                 "group.id", "shop",
@@ -58,6 +56,12 @@ final class Clients implements AutoCloseable {
             consumer.commitSync();
         }
         return new Offer();
+    }
+
+    void produce() throws ExecutionException, InterruptedException {
+        try (KafkaProducer<String, String> producer = producer(Map.of("bootstrap.servers", bootstrap))) {
+            producer.send(new ProducerRecord<>(TOPIC, "key", "value")).get();
+        }
     }
 
     Offer transact() throws ExecutionException, InterruptedException {

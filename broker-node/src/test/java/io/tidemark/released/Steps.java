@@ -95,6 +95,17 @@ final class Steps implements AutoCloseable {
     }
 
     private Offer run(Step step, Offer expected) throws Exception {
+        if (expected.lines().stream().noneMatch(line -> line.contains("slowRequests="))) {
+            return answer(step, expected);
+        }
+        // That field needs a slow request within the last minute, and the earlier steps can take longer.
+        return awaitNames(expected, () -> {
+            clients.produce();
+            return answer(step, expected);
+        });
+    }
+
+    private Offer answer(Step step, Offer expected) throws Exception {
         String[] words = step.command().split(" ", 3);
         return switch (words[0]) {
             case "GET" -> get(step, Integer.parseInt(words[1]), words[2]);

@@ -2,6 +2,7 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Throwables;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.config.BrokerConfig;
@@ -11,6 +12,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.DirectoryIdentity;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.ratis.MigrationOrder;
+import io.tidemark.server.BrokerCluster;
 import io.tidemark.server.EmbeddedBroker;
 import io.tidemark.server.EmbeddedController;
 import io.tidemark.server.TieredCluster;
@@ -18,7 +20,9 @@ import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** Runs the files of a frozen cluster with this build, in this process: the controller 101, and the brokers 1 and 2. */
 final class StoredCluster implements AutoCloseable {
@@ -122,9 +127,12 @@ final class StoredCluster implements AutoCloseable {
     /** Leaves the files as a {@code kill -9} of all nodes does. The controller gets back those from before its stop. */
     void kill() throws IOException {
         Path directory = controllerConfig().directory();
-        Path before = Files.createDirectory(data.resolve("before-the-stop"));
+        Path before = data.resolve("before-the-stop");
         killBrokers();
-        copy(directory, before);
+        Awaitility.await("a copy during which the controller has changed no file")
+                .atMost(BrokerCluster.PATIENCE)
+                .ignoreExceptionsMatching(e -> Throwables.getRootCause(e) instanceof NoSuchFileException)
+                .until(() -> copyAtRest(directory, before));
         close();
         MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
         Files.move(before, directory);
@@ -156,6 +164,26 @@ final class StoredCluster implements AutoCloseable {
         values.put("process.roles", role);
         values.put("controller.quorum.voters", "101@" + address(0));
         return new ConfigReader("node " + id, values);
+    }
+
+    /** Returns false if a file has changed meanwhile, because no kill leaves files from different moments. */
+    private static boolean copyAtRest(Path from, Path to) throws IOException {
+        if (Files.exists(to)) {
+            MoreFiles.deleteRecursively(to, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+        Map<Path, FileTime> before = changeTimes(from);
+        copy(from, Files.createDirectory(to));
+        return before.equals(changeTimes(from));
+    }
+
+    private static Map<Path, FileTime> changeTimes(Path folder) throws IOException {
+        Map<Path, FileTime> times = new HashMap<>();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.toList()) {
+                times.put(file, Files.getLastModifiedTime(file));
+            }
+        }
+        return times;
     }
 
     private static void copy(Path from, Path to) throws IOException {
