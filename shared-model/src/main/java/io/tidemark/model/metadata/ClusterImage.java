@@ -264,7 +264,7 @@ public final class ClusterImage {
                 + undo.digest()
                 + disks.digest()
                 + backups.digest()
-                + mirrors.digest()
+                + mirrors.digest(level)
                 + tier.digest()
                 + losses.digest()
                 + StateDigest.of("tip", tip)

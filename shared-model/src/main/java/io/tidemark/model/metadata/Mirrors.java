@@ -17,22 +17,27 @@ import org.organicdesign.fp.collections.PersistentHashMap;
  */
 public final class Mirrors {
     static final Mirrors EMPTY =
-            new Mirrors(PersistentHashMap.empty(), PersistentHashMap.empty(), PersistentHashMap.empty(), 0);
+            new Mirrors(PersistentHashMap.empty(), PersistentHashMap.empty(), PersistentHashMap.empty(), 0, 0);
 
     private final ImMap<String, Mirror> mirrors;
     private final ImMap<TopicId, MirroredTopic> topics;
     private final ImMap<TopicId, SealOrdered> seals;
     private final long digest;
 
+    /** The sum of the digests of all {@link MirroredTopic#caughtUpEnds}, which a node of 0.5 leaves out. */
+    private final long endsDigest;
+
     private Mirrors(
             ImMap<String, Mirror> mirrors,
             ImMap<TopicId, MirroredTopic> topics,
             ImMap<TopicId, SealOrdered> seals,
-            long digest) {
+            long digest,
+            long endsDigest) {
         this.mirrors = mirrors;
         this.topics = topics;
         this.seals = seals;
         this.digest = digest;
+        this.endsDigest = endsDigest;
     }
 
     public boolean isEmpty() {
@@ -89,8 +94,8 @@ public final class Mirrors {
         seals.forEach((id, seal) -> out.accept(seal));
     }
 
-    long digest() {
-        return digest;
+    long digest(int level) {
+        return digest + (level >= MetadataLevel.STAMPS ? endsDigest : 0);
     }
 
     Mirrors with(MetadataRecord.OfMirror record) {
@@ -100,29 +105,34 @@ public final class Mirrors {
                     mirrors.assoc(mirror.name(), mirror),
                     topics,
                     seals,
-                    digest + StateDigest.of(mirror) - StateDigest.of(named(mirror.name())));
+                    digest + StateDigest.of(mirror) - StateDigest.of(named(mirror.name())),
+                    endsDigest);
         } else if (record instanceof MetadataRecord.TopicMirrored mirrored) {
             MirroredTopic topic = mirrored.topic();
             return new Mirrors(
                     mirrors,
                     topics.assoc(topic.id(), topic),
                     seals,
-                    digest + StateDigest.of(topic) - StateDigest.of(topic(topic.id())));
+                    digest + StateDigest.of(topic) - StateDigest.of(topic(topic.id())),
+                    endsDigest + StateDigest.ofEnds(topic) - StateDigest.ofEnds(topic(topic.id())));
         } else if (record instanceof SealOrdered seal) {
             return new Mirrors(
                     mirrors,
                     topics,
                     seals.assoc(seal.topicId(), seal),
-                    digest + StateDigest.of(seal) - StateDigest.of(seal(seal.topicId())));
+                    digest + StateDigest.of(seal) - StateDigest.of(seal(seal.topicId())),
+                    endsDigest);
         }
         String name = ((MetadataRecord.MirrorRemoved) record).name();
         ImMap<TopicId, MirroredTopic> others = topics;
         long rest = digest - StateDigest.of(named(name));
+        long restOfEnds = endsDigest;
         for (MirroredTopic topic : topicsOf(name)) {
             others = others.without(topic.id());
             rest -= StateDigest.of(topic);
+            restOfEnds -= StateDigest.ofEnds(topic);
         }
-        return new Mirrors(mirrors.without(name), others, seals, rest);
+        return new Mirrors(mirrors.without(name), others, seals, rest, restOfEnds);
     }
 
     Mirrors without(TopicId id) {
@@ -132,6 +142,7 @@ public final class Mirrors {
                         mirrors,
                         topics.without(id),
                         seals.without(id),
-                        digest - StateDigest.of(topic(id)) - StateDigest.of(seal(id)));
+                        digest - StateDigest.of(topic(id)) - StateDigest.of(seal(id)),
+                        endsDigest - StateDigest.ofEnds(topic(id)));
     }
 }

@@ -117,7 +117,7 @@ final class StateDigest {
         if (partition.history().uncommittedFrom() >= 0) {
             hasher.putInt(partition.history().uncommittedFrom());
         }
-        if (partition.history().earlierLoss() >= 0) {
+        if (partition.history().earlierLoss() >= 0 || partition.history().earlierUnclean() >= 0) {
             hasher.putInt(~partition.history().earlierLoss())
                     .putInt(partition.history().earlierUnclean());
         }
@@ -140,7 +140,7 @@ final class StateDigest {
         return hasher.hash().asLong();
     }
 
-    /** Like the next two methods, returns 0 for null. */
+    /** Like the next three methods, returns 0 for null. */
     static long of(Mirror mirror) {
         if (mirror == null) {
             return 0;
@@ -185,6 +185,10 @@ final class StateDigest {
                                         topic.id(),
                                         topic.matched().replicas(),
                                         topic.matched().minIsr()));
+    }
+
+    static long ofEnds(MirroredTopic topic) {
+        return topic == null || topic.caughtUpEnds().isEmpty() ? 0 : ofTexts('u', topic.id(), topic.caughtUpEnds());
     }
 
     static long of(MetadataRecord.SealOrdered seal) {

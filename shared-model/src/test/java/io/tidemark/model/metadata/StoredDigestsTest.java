@@ -187,15 +187,17 @@ class StoredDigestsTest {
     private static List<ClusterImage> images() {
         List<ClusterImage> images = new ArrayList<>();
         ClusterImage image = ClusterImage.EMPTY;
-        MetadataEntry.Cause cause = new MetadataEntry.Cause("Test", -1, -1, "", "");
         for (MetadataRecord record : history()) {
-            int index = images.size();
-            image = image.apply(
-                    index,
-                    new MetadataEntry(image.tip(), 1_000L + index, cause, List.of(record), new QuorumReply.Done()));
+            image = apply(image, images.size(), record);
             images.add(image);
         }
         return images;
+    }
+
+    private static ClusterImage apply(ClusterImage image, int index, MetadataRecord record) {
+        MetadataEntry.Cause cause = new MetadataEntry.Cause("Test", -1, -1, "", "");
+        return image.apply(
+                index, new MetadataEntry(image.tip(), 1_000L + index, cause, List.of(record), new QuorumReply.Done()));
     }
 
     @Test
@@ -216,6 +218,44 @@ class StoredDigestsTest {
                     .as("index %d", image.index())
                     .isEqualTo(image.digest());
         }
+    }
+
+    /** Changes each value of each record by itself. A node could otherwise hold other metadata without being noticed. */
+    @Test
+    void everyValueThatASnapshotStoresCountsInTheDigest() throws ReflectiveOperationException {
+        List<MetadataRecord> history = history();
+        List<ClusterImage> images = images();
+        List<String> unnoticed = new ArrayList<>();
+        int compared = 0;
+        for (int index = 1; index < history.size(); index++) {
+            ClusterImage original = images.get(index);
+            for (Object variant : Variants.of(history.get(index))) {
+                ClusterImage changed;
+                try {
+                    changed = apply(images.get(index - 1), index, (MetadataRecord) variant);
+                } catch (RuntimeException refused) {
+                    continue;
+                }
+                compared++;
+                if (changed.digest() == original.digest()
+                        && !Arrays.equals(SnapshotCodec.encode(changed), SnapshotCodec.encode(original))) {
+                    unnoticed.add(variant.toString());
+                }
+            }
+        }
+        assertThat(unnoticed).isEmpty();
+        assertThat(compared).isGreaterThan(150);
+    }
+
+    /** The status compares the digests of controllers at any level, also during the upgrade from 0.5. */
+    @Test
+    void belowTheLevelOfStampsTheEndsOfACopyDoNotCount() {
+        ClusterImage image = apply(ClusterImage.EMPTY, 0, new MetadataRecord.LevelFinalized(MetadataLevel.LOWEST));
+        MirroredTopic topic = new MirroredTopic(COPY, "dr", ORDERS, 11, List.of());
+        assertThat(apply(image, 1, new MetadataRecord.TopicMirrored(topic.withCaughtUp(11, List.of(4L))))
+                        .digest())
+                .isEqualTo(
+                        apply(image, 1, new MetadataRecord.TopicMirrored(topic)).digest());
     }
 
     @Test
