@@ -24,9 +24,10 @@ final class BrokerRegistration {
      * Returns the broker epoch. Throws IOException with the reason if the controllers will never accept this broker.
      * Blocks.
      */
-    static long register(QuorumPort quorum, QuorumCommand.RegisterBroker command, BooleanSupplier stopped)
+    static long register(QuorumPort quorum, QuorumCommand.RegisterBroker first, BooleanSupplier stopped)
             throws IOException, InterruptedException {
         ErrorCode said = ErrorCode.NONE;
+        QuorumCommand.RegisterBroker command = first;
         while (!stopped.getAsBoolean()) {
             try {
                 QuorumReply.Answer answer =
@@ -38,6 +39,7 @@ final class BrokerRegistration {
                 if (!mayPass(refused.error())) {
                     throw new IOException("the controllers refuse to register this broker: " + refused.message());
                 }
+                command = command.after(answer);
                 if (refused.error() != said) {
                     said = refused.error();
                     LOG.warn("cannot register yet, retrying: {} ({})", refused.message(), refused.error());

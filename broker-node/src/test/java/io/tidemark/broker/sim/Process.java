@@ -84,6 +84,10 @@ public final class Process {
     private final Machine machine;
     private final Chance chance;
     private final String incarnation;
+
+    /** The refusal of a registration that has the highest index so far. */
+    private QuorumReply.Answer lastRefusal = new QuorumReply.Answer(-1, new QuorumReply.Done());
+
     private final QuorumClient quorum;
     private final LeaderLease lease = LeaderLease.of(Controllers.SESSION_MS - Controllers.HEARTBEAT_MS);
     private final Map<ApiKeys, ApiHandler> handlers = new EnumMap<>(ApiKeys.class);
@@ -539,12 +543,13 @@ public final class Process {
                         MetadataLevel.LATEST,
                         reports,
                         directory.state());
-        quorum.submit(registration.with(sim.copies().ofBroker()))
+        quorum.submit(registration.with(sim.copies().ofBroker()).after(lastRefusal))
                 .whenComplete((answer, failure) -> later(10, () -> registered(answer)));
     }
 
     private void registered(QuorumReply.Answer answer) {
         if (answer == null || !(answer.reply() instanceof QuorumReply.Registered)) {
+            lastRefusal = answer != null && answer.index() > lastRefusal.index() ? answer : lastRefusal;
             later(100_000, this::register);
             return;
         }

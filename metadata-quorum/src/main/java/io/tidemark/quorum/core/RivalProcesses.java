@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
@@ -43,7 +44,7 @@ public final class RivalProcesses {
     /** By incarnation id. */
     private final Map<String, Rival> rivals = new LinkedHashMap<>();
 
-    /** The attempts with a directory that may be older than the registration which they would replace. */
+    /** The attempts of brokers of 0.5, with a directory that may be older than the registration which they would replace. */
     private final Queue<Attempt> outdated = new ArrayDeque<>();
 
     /** Forgets everything when this controller becomes the active one. */
@@ -53,9 +54,9 @@ public final class RivalProcesses {
     }
 
     /**
-     * True for the first request of a process whose directory may be from before the registration of its broker. A
-     * predecessor of the registered process may have sent it, and the network delayed it. It would then end the registered
-     * process, and cast doubt on its logs. Only a living process asks again (R7.1).
+     * True if the directory of a request may be from before the registration of its broker, and nothing shows that its
+     * process has lived since. A predecessor of the registered process may have sent it, and the network delayed it. It would
+     * then end the registered process, and cast doubt on its logs. A living process asks again, and names the refusal (R7.1).
      */
     public boolean mayBeDelayed(ClusterImage image, RegisterBroker command) {
         BrokerState holder = image.broker(command.brokerId());
@@ -66,10 +67,18 @@ public final class RivalProcesses {
                 command.everyDisk().stream().map(DiskReport::doubts).toList();
         boolean newDisks = !Registration.sharesDirectory(holder, command)
                 && directories.stream().allMatch(directory -> directory.lastEpoch() < 0);
-        Attempt attempt = new Attempt(command.incarnationId(), holder.epoch());
-        if (newDisks
-                || directories.stream().anyMatch(directory -> directory.wasLeftBy(holder))
-                || outdated.contains(attempt)) {
+        if (newDisks || directories.stream().anyMatch(directory -> directory.wasLeftBy(holder))) {
+            return false;
+        }
+        // A broker epoch is the index of its registration.
+        return command.maxLevel() >= MetadataLevel.LAST_ANSWER
+                ? command.lastAnswer() <= holder.epoch()
+                : isFirst(new Attempt(command.incarnationId(), holder.epoch()));
+    }
+
+    /** A broker of 0.5 names no refusal, so its second request has to count as the sign of life. */
+    private boolean isFirst(Attempt attempt) {
+        if (outdated.contains(attempt)) {
             return false;
         }
         outdated.add(attempt);

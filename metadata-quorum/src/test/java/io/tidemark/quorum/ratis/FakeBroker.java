@@ -40,6 +40,7 @@ final class FakeBroker implements AutoCloseable {
     private final AtomicInteger ended = new AtomicInteger();
     private ServerSocket listener;
     private volatile long epoch = -1;
+    private QuorumReply.Answer lastAnswer = new QuorumReply.Answer(-1, new QuorumReply.Done());
     private volatile boolean silent;
     private volatile boolean mute;
     private volatile long lastBeatMs;
@@ -83,18 +84,20 @@ final class FakeBroker implements AutoCloseable {
 
     QuorumReply.Answer registerAt(int port, String... directories) throws IOException {
         QuorumReply.Answer answer = client.submit(new QuorumCommand.RegisterBroker(
-                quorum.clusterId(),
-                id,
-                incarnation,
-                List.of(directories),
-                List.of(new Endpoint(listenerName, "127.0.0.1", port)),
-                "",
-                -1,
-                "",
-                false,
-                MetadataLevel.OLDEST,
-                MetadataLevel.LATEST,
-                List.of()));
+                        quorum.clusterId(),
+                        id,
+                        incarnation,
+                        List.of(directories),
+                        List.of(new Endpoint(listenerName, "127.0.0.1", port)),
+                        "",
+                        -1,
+                        "",
+                        false,
+                        MetadataLevel.OLDEST,
+                        MetadataLevel.LATEST,
+                        List.of())
+                .after(lastAnswer));
+        lastAnswer = answer.index() > lastAnswer.index() ? answer : lastAnswer;
         if (answer.reply() instanceof QuorumReply.Registered) {
             epoch = answer.brokerEpoch();
             beats.scheduleAtFixedRate(this::beat, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);

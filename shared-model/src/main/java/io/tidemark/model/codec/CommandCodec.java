@@ -283,7 +283,8 @@ public final class CommandCodec {
                 .setClusterId(register.clusterId())
                 .setBroker(RecordCodec.of(new BrokerState(
                         register.brokerId(),
-                        -1,
+                        // A controller of 0.5 ignores this epoch, so it can carry the index at any metadata level.
+                        register.lastAnswer(),
                         register.incarnationId(),
                         register.directoryIds(),
                         register.endpoints(),
@@ -324,7 +325,8 @@ public final class CommandCodec {
                 reports,
                 register.hasDirectory() ? DiskCodec.doubts(register.getDirectory()) : DirectoryState.UNKNOWN,
                 new DiskReport.All(DiskCodec.reports(register.getDisksList()), !register.getDisksMissing()),
-                broker.fileDefaults());
+                broker.fileDefaults(),
+                broker.epoch());
     }
 
     private static CreateTopicsP of(QuorumCommand.CreateTopics create) {

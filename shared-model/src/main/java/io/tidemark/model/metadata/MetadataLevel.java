@@ -63,6 +63,9 @@ public final class MetadataLevel {
     /** The written end in the fetch of a follower that syncs (B50). */
     public static final int FETCH_AHEAD = 7;
 
+    /** Registrations that name the last answer to their process, from every broker that reads this level (R7.1). */
+    public static final int LAST_ANSWER = 7;
+
     /** The marks of {@link Ownership}, and the replication factors that {@code tidemark apply} sets (R7.150, R7.151). */
     public static final int OWNERS = 7;
 

@@ -44,6 +44,8 @@ public sealed interface QuorumCommand {
      * @param reports describe the broker's logs, for members of the ELR that wait for a floor; may be empty
      * @param directory evidence against the data directory
      * @param disks replaces the evidence and the reports above if {@code log.dirs} has several directories
+     * @param lastAnswer the highest index of an entry that has answered an earlier request of this process, or -1. It
+     *     proves that the process was alive after that entry (R7.1)
      */
     record RegisterBroker(
             String clusterId,
@@ -60,7 +62,8 @@ public sealed interface QuorumCommand {
             List<ReplicaReport> reports,
             DirectoryState directory,
             DiskReport.All disks,
-            FileDefaults fileDefaults)
+            FileDefaults fileDefaults,
+            long lastAnswer)
             implements QuorumCommand {
         /** Prefix of the boot evidence of a broker that acknowledges only synced records (B16). */
         public static final String SYNCED = "synced";
@@ -127,7 +130,8 @@ public sealed interface QuorumCommand {
                     reports,
                     directory,
                     DiskReport.All.NONE,
-                    FileDefaults.UNKNOWN);
+                    FileDefaults.UNKNOWN,
+                    -1);
         }
 
         /** Registers a broker of this version. A single directory needs no list of disks. */
@@ -157,10 +161,20 @@ public sealed interface QuorumCommand {
                     only.logs(),
                     only.doubts(),
                     single ? DiskReport.All.NONE : all,
-                    FileDefaults.UNKNOWN);
+                    FileDefaults.UNKNOWN,
+                    -1);
         }
 
         public RegisterBroker with(FileDefaults defaults) {
+            return with(defaults, lastAnswer);
+        }
+
+        /** Returns the request that the process sends after this answer. */
+        public RegisterBroker after(QuorumReply.Answer answer) {
+            return with(fileDefaults, Math.max(lastAnswer, answer.index()));
+        }
+
+        private RegisterBroker with(FileDefaults defaults, long answerIndex) {
             return new RegisterBroker(
                     clusterId,
                     brokerId,
@@ -176,7 +190,8 @@ public sealed interface QuorumCommand {
                     reports,
                     directory,
                     disks,
-                    defaults);
+                    defaults,
+                    answerIndex);
         }
 
         /** The readable directories, in whichever form they were told. */
