@@ -204,6 +204,31 @@ class LostMajorityTest {
         }
     }
 
+    /** A mirror or a consumer that knows the later epochs would wait for them, and a copy refuses batches whose epochs fall. */
+    @Test
+    void leadersOfRestoredControllersWriteInLaterEpochsThanTheirLogsHave() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of())) {
+            GroupClients.createTopic(cluster, "orders", 1, 1);
+            Runnable restore = cluster.quorum().backup(root.resolve("backup"));
+            for (int i = 0; i < 3; i++) {
+                cluster.stop(1);
+                cluster.start(1);
+                GroupClients.produce(cluster, "orders", 1, i, i + 1);
+            }
+            int lost = cluster.image().topic("orders").partition(0).leaderEpoch();
+            cluster.kill(1);
+            restore.run();
+            Files.delete(cluster.directory(1).resolve("metadata.known"));
+            cluster.start(1);
+            GroupClients.produce(cluster, "orders", 1, 3, 20);
+
+            assertThat(cluster.image().topic("orders").partition(0).leaderEpoch())
+                    .isGreaterThan(lost);
+            everyRecordIsThere(cluster);
+            assertThat(cluster.fatal()).isEmpty();
+        }
+    }
+
     private static void growPast(long index, QuorumHarness quorum) {
         while (quorum.leader().image().index() <= index) {
             quorum.order(new QuorumCommand.NoOp());

@@ -69,7 +69,7 @@ final class Registration {
             ReturnedLogs logs = new ReturnedLogs(image, old, command);
             List<PartitionChanged> changes =
                     PartitionMoves.returned(image, context.outOfService(), command.brokerId(), logs, most);
-            return registered(command, changes, List.of(), logs.reason(), most);
+            return registered(image, command, changes, List.of(), logs.reason(), most);
         }
         return withDisks(image, old, command, context, most);
     }
@@ -119,10 +119,11 @@ final class Registration {
         before.disks().stream()
                 .filter(disk -> after.disk(disk.id()) == null)
                 .forEach(disk -> words.add("the former " + disk.name() + " is gone"));
-        return registered(command, sites.changes(), sites.records(), String.join("; ", words), most);
+        return registered(image, command, sites.changes(), sites.records(), String.join("; ", words), most);
     }
 
     private static Decision registered(
+            ClusterImage image,
             RegisterBroker command,
             List<PartitionChanged> changes,
             List<MetadataRecord> ofDisks,
@@ -135,6 +136,9 @@ final class Registration {
         }
         List<MetadataRecord> records = new ArrayList<>(changes);
         records.addAll(ofDisks);
+        List<MetadataRecord> raised = LostEpochs.madeUp(image, command);
+        records.addAll(raised);
+        reason += raised.isEmpty() ? "" : "; its logs have later leader epochs than the metadata";
         records.add(record(command, BrokerRegistered.THIS_INDEX, true));
         return Decision.of(
                 records, new QuorumReply.Registered(BrokerRegistered.THIS_INDEX), cause(command, -1, reason));

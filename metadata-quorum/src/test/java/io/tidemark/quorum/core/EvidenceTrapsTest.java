@@ -186,7 +186,8 @@ class EvidenceTrapsTest {
         TestCluster c = ledByOneAlone();
         assertThat(c.report(at(1, 0))).isEqualTo(ErrorCode.NONE);
         c.register(2, Return.UNCLEAN, 3, 1, 0); // a truncation that was undone: 0@1
-        assertThat(c.m()).isEqualTo("M{L=1 LE=0 PE=4 ISR=[1] ELR=[] LKE=[2]}");
+        // The partition has not reached the epoch of that log, so its leader epoch rises too (R7.152).
+        assertThat(c.m()).isEqualTo("M{L=1 LE=2 PE=5 ISR=[1] ELR=[] LKE=[2]}");
     }
 
     @Test

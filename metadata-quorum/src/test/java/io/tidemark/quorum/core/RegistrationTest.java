@@ -3,10 +3,12 @@ package io.tidemark.quorum.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord.BrokerRegistered;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -308,5 +311,16 @@ class RegistrationTest {
         refused(fresh(1, List.of("dir-1")), ErrorCode.NOT_CONTROLLER);
         c = TestCluster.bootstrapped(Map.of());
         assertThat(c.run(fresh(1, List.of("dir-1")))).isInstanceOf(QuorumReply.Registered.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "40, 41", "2147483647, 1"})
+    void r7152_leaderEpochRisesAboveThatOfAReportedLog(int ofLog, int expected) {
+        CopyState before = c.image.partition(c.partition()).copy();
+        c.register(1, Return.UNCLEAN, 10, ofLog, 0);
+        PartitionState state = c.image.partition(c.partition());
+        assertThat(state.leaderEpoch()).isEqualTo(expected);
+        assertThat(state.copy()).isEqualTo(before);
+        assertThat(state.leader()).isEqualTo(2);
     }
 }

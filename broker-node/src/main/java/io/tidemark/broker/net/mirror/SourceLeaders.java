@@ -313,7 +313,8 @@ final class SourceLeaders {
             retry(
                     partition,
                     Cause.SOURCE_FAILS,
-                    "the source's leader epoch is lower than that of the last copied batch or of the switch");
+                    "the source's leader epoch is lower than that of the last copied batch or of the switch; wait for"
+                            + " elections there, or delete this copy with 'tidemark mirror drop'");
         } else {
             partition.leaveFetch();
             partition.leaderEpoch = row.leaderEpoch();
