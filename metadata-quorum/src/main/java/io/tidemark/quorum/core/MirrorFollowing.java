@@ -43,6 +43,7 @@ final class MirrorFollowing {
     private final Mirror mirror;
     private final TopicCreation creation;
     private final HeapRoom heapRoom;
+    private final ReplacedCopies replaced;
     private final TopicNameRules names = new TopicNameRules();
 
     /** The topics that the mirror has, with those of this entry. */
@@ -56,6 +57,7 @@ final class MirrorFollowing {
         this.image = change.image;
         this.heapRoom = new HeapRoom(image);
         this.mirror = change.mirror;
+        this.replaced = new ReplacedCopies(image, mirror);
         this.creation = new TopicCreation(image, change.context, change.records);
         this.topics = change.topics().size();
     }
@@ -127,10 +129,15 @@ final class MirrorFollowing {
         require(mirror.matches(name), "the mirror %s does not copy %s", mirror.name(), name);
         require(topics < MirrorChange.MAX_TOPICS, "the mirror has %s topics; start a second one", topics);
         Mirror.Settings settings = mirror.settings();
-        int replicas =
-                settings.replicasOf(source, image, change.context.settings().replicasIn(image));
+        ReplacedCopies.Legacy legacy = replaced.legacyOf(name);
+        int replicas = settings.replicasOf(
+                source,
+                image,
+                Math.max(legacy.replicas(), change.context.settings().replicasIn(image)));
         Map<String, String> configs = settings.followed(source, image, replicas);
-        MirroredTopic.Matched matched = matched(source, MirroredTopic.Matched.NONE, Map.of(), configs);
+        Map<String, String> kept = legacy.configsBeside(configs);
+        configs.putAll(kept);
+        MirroredTopic.Matched matched = matched(source, MirroredTopic.Matched.NONE, kept, configs);
         configs.putAll(settings.configs());
         MirrorChange.refuse(creation.problemOfCopy(
                 new QuorumCommand.NewTopic(name, source.partitions(), replicas, List.of(), configs)));

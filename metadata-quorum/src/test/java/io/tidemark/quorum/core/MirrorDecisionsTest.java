@@ -297,6 +297,51 @@ class MirrorDecisionsTest {
         assertThat(c.image.topic("b").partition(0).minIsr()).isEqualTo(3);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        // The order; the min ISR of the renamed topic, of the source, and of the new copy.
+        "rewind, 3, 2, 3",
+        "rejoin, 3, 2, 3",
+        "rejoin, 2, 1, 2",
+        "rejoin, 1, 3, 3"
+    })
+    void m18_m31_topicThatIsCopiedAnewKeepsItsReplicasAndLocalSettings(
+            String order, String own, String ofSource, int expected) {
+        follow(configured(Map.of("retention.ms", "5")));
+        assertThat(List.of(
+                        set("min.insync.replicas", own),
+                        set("remote.storage.enable", "true"),
+                        set("undo.retention.ms", "777"),
+                        set(Protection.KEY, "false")))
+                .containsOnly(NONE);
+        if (order.equals("rewind")) {
+            give(new MirrorOrder.Start(
+                    OLD, version(), new Mirror.Settings("east", List.of("*"), 0, -1, Map.of(), true)));
+            assertThat(anew("a")).isEqualTo(NONE);
+        } else {
+            assertThat(List.of(step(Kind.FORCE), seal("a", "east", 1, true))).containsOnly(NONE);
+            MirrorOrder.Successor successor =
+                    new MirrorOrder.Successor(c.topicId("a").toString(), SOURCE_ID, 5_000, List.of());
+            Mirror.Settings plain = new Mirror.Settings("east", List.of("*"), 0, -1, Map.of(), true);
+            assertThat(give(new MirrorOrder.Rejoin(OLD, version(), plain, List.of(successor), 0)))
+                    .isEqualTo(NONE);
+        }
+        SourceTopic small =
+                new SourceTopic("a", SOURCE_ID, 2, 7, Map.of("min.insync.replicas", ofSource, "segment.ms", "6"), 1);
+        // The second order finds the copy, and must take nothing from it.
+        assertThat(List.of(follow(small), follow(small))).containsOnly(NONE);
+
+        assertThat(c.image.configs(ConfigResource.topic("a")))
+                .containsEntry("remote.storage.enable", "true")
+                .containsEntry("undo.retention.ms", "777")
+                .containsEntry("segment.ms", "6")
+                .doesNotContainKeys("retention.ms", Protection.KEY);
+        assertThat(a().partitions()).hasSize(2).allSatisfy(state -> {
+            assertThat(state.replicas()).hasSize(3);
+            assertThat(state.minIsr()).isEqualTo(expected);
+        });
+    }
+
     @Test
     void m6_m15_clientsChangeOnlyLocalSettings() {
         follow(configured(Map.of("retention.ms", "5", "segment.ms", "6")));
