@@ -31,12 +31,7 @@ final class CareChecks {
 
     void applied(ClusterImage before, ClusterImage after, MetadataEntry entry) {
         for (MetadataRecord record : entry.records()) {
-            if (record instanceof MetadataRecord.PartitionChanged change) {
-                changed(
-                        before.partition(change.id()),
-                        after.partition(change.id()),
-                        entry.cause().kind());
-            } else if (record instanceof MetadataRecord.ReplicasPlaced placed) {
+            if (record instanceof MetadataRecord.ReplicasPlaced placed) {
                 BrokerDisks old = before.disks().of(placed.brokerId());
                 boolean arrived = old != null
                         && old.site(placed.partitions().get(0))
@@ -55,7 +50,20 @@ final class CareChecks {
         }
     }
 
-    private void changed(PartitionState old, PartitionState state, String kind) {
+    /** Checks the moves of the balancer, after {@code sites} has seen the new states. */
+    void moved(ClusterImage before, ClusterImage after, MetadataEntry entry, SiteChecks sites) {
+        for (MetadataRecord record : entry.records()) {
+            if (record instanceof MetadataRecord.PartitionChanged change) {
+                changed(
+                        before.partition(change.id()),
+                        after.partition(change.id()),
+                        entry.cause().kind(),
+                        sites);
+            }
+        }
+    }
+
+    private void changed(PartitionState old, PartitionState state, String kind, SiteChecks sites) {
         PlacementChoice placing = state.placing();
         boolean byBalancer = kind.equals("MoveReplicas");
         boolean ends = old.placing().moving() && !state.reassigning() && !kind.equals("AlterReassignments");
@@ -77,14 +85,14 @@ final class CareChecks {
         boolean chosen =
                 byBalancer || kind.equals("AlterPartition") && !old.isr().containsAll(old.adding());
         require(
-                !(ends && chosen) || state.replicas().containsAll(old.isr()) || !state.underMinIsr(),
+                !(ends && chosen) || state.replicas().containsAll(old.isr()) || !sites.cannotCommit(state),
                 "the min ISR holds",
                 state);
         // Only the balancer, an unregistration or a doubt about its log takes the ELR membership of the leaving
         // replica.
         require(
                 !(ends && kind.equals("FenceBrokers"))
-                        || !state.underMinIsr()
+                        || !sites.cannotCommit(state)
                         || state.replicas().containsAll(old.isr())
                                 && state.replicas().containsAll(old.elr()),
                 "a fenced source stays eligible",

@@ -240,6 +240,9 @@ final class Checks implements Controllers.Observer {
                 changed.forEach(id -> elections.changed(imageBefore.partition(id), after, requested));
                 changed.forEach(id -> sim.copies().changed(imageBefore.partition(id), after.partition(id), after));
                 changed.forEach(id -> committed(after.partition(id)));
+                if (effective) {
+                    care.moved(imageBefore, after, entry, sites);
+                }
                 if (entry.cause().kind().equals("AlterPartition")
                         && entry.cause().reason().contains(" is at epoch ")) {
                     care.seen.add("an ISR change names an earlier incarnation");
@@ -288,7 +291,7 @@ final class Checks implements Controllers.Observer {
                         .find()) {
             return;
         }
-        if (state.isr().size() < Math.max(2, state.minIsr()) || state.lacksRacks()) {
+        if (state.isr().size() < Math.max(2, state.minIsr()) || sites.lacksRacks(state.id())) {
             throw new Violation("B24", state + " is left after " + reasons);
         }
         if (old.leader() == state.leader()) {
@@ -351,7 +354,8 @@ final class Checks implements Controllers.Observer {
         sim.trace().note("partition", state.id().partition(), state.toString());
         PartitionHistory history = history(state.id());
         history.committed(state, sim.queue().now());
-        if (sites.committed(state)) {
+        sites.committed(state);
+        if (sites.lacksRacks(state.id())) {
             history.lacksRacks(state.partitionEpoch());
         }
         state.isr().stream()

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks the metadata after every entry: I5, I6, I7, I11 and B21, and that all controllers have the same image. */
+/** Checks the metadata after every entry: I5, I6, I7 and I11, and that all controllers have the same image. */
 final class MetadataChecks {
     private record Leadership(PartitionId id, int epoch) {}
 
@@ -92,9 +92,6 @@ final class MetadataChecks {
         }
         if (state.hasLeader() && !state.isr().contains(state.leader())) {
             throw new Violation("I11", "the leader is not in its ISR: " + state);
-        }
-        if (!state.underMinIsr() && !state.elr().isEmpty()) {
-            throw new Violation("B21", "an ISR at the min ISR of " + state.minIsr() + " has an ELR: " + state);
         }
         if (before != null
                 && (state.partitionEpoch() <= before.partitionEpoch() || state.leaderEpoch() < before.leaderEpoch())) {

@@ -22,6 +22,9 @@ final class SiteChecks {
     /** The number of racks that suffices for each partition during its waiver. */
     private final Map<PartitionId, Integer> waivers = new HashMap<>();
 
+    /** The partitions whose ISR is in too few racks for a commit. */
+    private final Set<PartitionId> lacking = new HashSet<>();
+
     SiteChecks(Simulation sim) {
         this.sim = sim;
     }
@@ -35,11 +38,28 @@ final class SiteChecks {
         }
     }
 
-    /** Checks a new state of a partition. Returns true if its ISR is in too few racks for a commit. */
-    boolean committed(PartitionState state) {
-        if (!sim.sites().areWanted()) {
-            return false;
+    /** True if the ISR of the last {@link #committed} state is in too few racks for a commit. */
+    boolean lacksRacks(PartitionId id) {
+        return lacking.contains(id);
+    }
+
+    /** True if the ISR of that state, which must be the last {@link #committed} one, has too few members or racks. */
+    boolean cannotCommit(PartitionState state) {
+        return state.isr().size() < state.minIsr() || lacksRacks(state.id());
+    }
+
+    /** Checks a new state of a partition. */
+    void committed(PartitionState state) {
+        lacking.remove(state.id());
+        if (sim.sites().areWanted() && spansTooFew(state)) {
+            lacking.add(state.id());
         }
+        if (!cannotCommit(state) && !state.elr().isEmpty()) {
+            throw new Violation("B21", "an ISR at the min ISR of " + state.minIsr() + " has an ELR: " + state);
+        }
+    }
+
+    private boolean spansTooFew(PartitionState state) {
         // Without the keys, a partition needs four replicas for the rule (RK13). The copy of a twin's topic may have
         // three.
         int wanted = sim.sites().defaults().isEmpty() && state.targetReplicas() < 4
