@@ -19,8 +19,8 @@
 #                     is down, because committed metadata could be lost. --from-image is for a lost majority: all
 #                     controllers start from an image that tidemark metadata export has saved (docs/operating/controllers.md)
 #   up                starts all nodes that are not running and waits until they are ready
-#   down              stops all nodes (SIGTERM, a controlled shutdown) and waits for them as long as they make progress;
-#                     kills a node that makes none for TIDEMARK_STOP_TIMEOUT_S
+#   down              stops the brokers and then the controllers (SIGTERM, a controlled shutdown), and waits for them
+#                     as long as they make progress; kills a node that makes none for TIDEMARK_STOP_TIMEOUT_S
 #   status [--json]   the processes, controllers and brokers with their versions and disks, reassignments in progress,
 #                     and partitions that lack replicas
 #   health [--json]   shows what clients suffer, other problems, and warnings; exit status 0 only if all nodes are live
@@ -610,11 +610,21 @@ stop_nodes() {
     rm -f "$(pid_file_of "$id")"
   done
   if [[ ${#running[@]} -eq 0 ]]; then
-    echo "no node was running"
+    echo "not running: $*"
     return
   fi
   echo "stopped: ${running[*]} ($((SECONDS - before)) s)"
   [[ ${#forced[@]} -eq 0 ]] || die "killed, because they made no progress for $STOP_TIMEOUT_S s: ${forced[*]}"
+}
+
+# The brokers go first, because their controlled shutdown needs the controllers.
+down() {
+  local of chosen status=0
+  for of in broker controller; do
+    mapfile -t chosen < <(of_role "$of")
+    [[ ${#chosen[@]} -eq 0 ]] || (on_nodes halt -- "${chosen[@]}") || status=1
+  done
+  return "$status"
 }
 
 here_start() { start_nodes "$@"; }
@@ -1202,7 +1212,7 @@ case $command in
   deploy) deploy ;;
   format) format ;;
   up) up ;;
-  down) on_nodes halt -- "${ids[@]}" ;;
+  down) down ;;
   status) status "$@" ;;
   health) with_launches "${ids[*]}" health "$@" ;;
   wait-healthy) health --wait "${GIVEN[--timeout]:-60}" ${GIVEN[--json]:+--json} ;;

@@ -257,8 +257,9 @@ abstract class ClusterScriptCases {
     void rollOfAClusterThatDoesNotAnswerStopsNoNode() throws Exception {
         runs(1, true);
         useRealJava();
-        Result refused = cluster("roll 1 --timeout 1");
+        Result refused = cluster("roll 1 --timeout 8");
 
+        assertThat(refused.out()).contains("not healthy yet: ");
         assertThat(refused.err()).contains("nothing was restarted: a cluster that is not healthy is not rolled");
         assertThat(refused.status()).isEqualTo(1);
         assertThat(nodes).allMatch(Process::isAlive);
@@ -560,6 +561,24 @@ abstract class ClusterScriptCases {
         Result stuck = cluster("stop 1 --force");
         assertThat(stuck.status()).isEqualTo(1);
         assertThat(stuck.err()).contains("killed, because they made no progress for 4 s: 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"exit, 0", ":, 1"})
+    void downStopsTheControllersAfterTheBrokersWhetherOrNotThoseEndInOrder(String ofBroker, int status)
+            throws Exception {
+        environment.put("TIDEMARK_STOP_TIMEOUT_S", "4");
+        stopsWith(1, ofBroker);
+        long broker = nodes.getLast().pid();
+        stopsWith(101, "kill -0 " + broker + " && echo EARLY >>\"$1\"; echo STOPPED >>\"$1\"; exit");
+        Result result = cluster("down");
+
+        assertThat(result.status()).as(result.err()).isEqualTo(status);
+        assertThat(result.out()).containsSubsequence("stopped: 1 (", "stopped: 101 (");
+        assertThat(data.resolve("logs/node-101/stdout.log"))
+                .content()
+                .contains("STOPPED")
+                .doesNotContain("EARLY");
     }
 
     /** Starts a node that runs these commands on SIGTERM; {@code $1} is its standard output. */

@@ -51,6 +51,11 @@ public final class StatusTool implements Callable<Integer> {
 
     private static final long LOOK_AGAIN_MS = 200;
 
+    /** A broker that has just started needs about this long to return to its ISRs. */
+    private static final Duration FIRST_REASON = Duration.ofSeconds(2);
+
+    private static final Duration NEXT_REASON = Duration.ofSeconds(10);
+
     /** A live majority elects an active controller in a fraction of this time. */
     private static final long ELECTION_MS = 5_000;
 
@@ -81,6 +86,9 @@ public final class StatusTool implements Callable<Integer> {
             paramLabel = "TIME",
             description = "with --health or --safe-to-stop: wait for a good answer, at most this long")
     private Duration patience = Duration.ZERO;
+
+    @Option(names = "--with-reasons", description = "with --health and --wait: say meanwhile what is wrong")
+    private boolean withReasons;
 
     @Option(
             names = "--settle",
@@ -269,9 +277,15 @@ public final class StatusTool implements Callable<Integer> {
 
     private int health() throws InterruptedException {
         LaunchReports reports = new LaunchReports(launches);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience.toSeconds());
+        long begun = System.nanoTime();
+        long deadline = begun + TimeUnit.SECONDS.toNanos(patience.toSeconds());
+        long tellAt = begun + FIRST_REASON.toNanos();
         ClusterStatus status = look(HEALTH_TIMEOUT_MS);
         while (!status.problems().isEmpty() && System.nanoTime() < deadline) {
+            if (withReasons && System.nanoTime() >= tellAt) {
+                out.println(waitingFor(status.problems()));
+                tellAt = System.nanoTime() + NEXT_REASON.toNanos();
+            }
             TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
             status = look(HEALTH_TIMEOUT_MS);
         }
@@ -289,6 +303,11 @@ public final class StatusTool implements Callable<Integer> {
             print(status, problems, warnings);
         }
         return problems.isEmpty() ? 0 : 1;
+    }
+
+    private static String waitingFor(List<String> problems) {
+        return "not healthy yet: " + problems.getFirst()
+                + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : "");
     }
 
     private int safeToStop() throws InterruptedException {

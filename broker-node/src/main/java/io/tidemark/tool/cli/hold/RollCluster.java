@@ -93,7 +93,7 @@ public final class RollCluster implements Callable<Integer>, Roll.Cluster {
     }
 
     private int awaitHealth() {
-        return StatusTool.run(cluster, out, "--health", "--wait", timeout);
+        return StatusTool.run(cluster, out, "--health", "--wait", timeout, "--with-reasons");
     }
 
     @Override
