@@ -50,13 +50,22 @@ class ReferencePagesTest {
             Map.entry("soak-curves", ReferencePagesTest::curves),
             Map.entry("idle-keys", KeyTables::ofNodesWithoutEffect),
             Map.entry(
-                    "drills", () -> drills(drill -> drill.tier().isEmpty() && !drill.cutsPower() && !hasSites(drill))),
+                    "drills",
+                    () -> drills(drill ->
+                            drill.tier().isEmpty() && !drill.cutsPower() && !hasSites(drill) && !hasDisks(drill))),
+            Map.entry(
+                    "disk-drills",
+                    () -> drills(drill -> hasDisks(drill) && drill.tier().isEmpty() && !drill.cutsPower())),
             Map.entry("site-drills", () -> drills(ReferencePagesTest::hasSites)),
             Map.entry("power-drills", () -> drills(Drill::cutsPower)),
             Map.entry("tier-drills", () -> drills(drill -> drill.tier().isPresent())));
 
     private static boolean hasSites(Drill drill) {
         return drill.cluster().distanceMs() > 0;
+    }
+
+    private static boolean hasDisks(Drill drill) {
+        return !drill.cluster().directories().isEmpty();
     }
 
     static Stream<String> pages() {

@@ -42,6 +42,8 @@ public final class LoopWatch {
     private long stoodTo = Stamps.AT_ONCE;
     private boolean readSince;
 
+    private long allStallNanos;
+
     LoopWatch(ProcessClocks process, Consumer<Stall> stalls) {
         this.process = process;
         this.stalls = stalls;
@@ -83,6 +85,11 @@ public final class LoopWatch {
     /** Returns the time of all writes so far. May be called on any thread. */
     public long allWriteNanos() {
         return allWriteNanos.get();
+    }
+
+    /** Returns the time for which the loop has stood still so far. */
+    public long allStallNanos() {
+        return allStallNanos;
     }
 
     /**
@@ -132,6 +139,7 @@ public final class LoopWatch {
             longest = longestWrite;
         }
         stalls.accept(new Stall(culprit, null, seen, now, longest));
+        allStallNanos += certainNanos;
         long from = now - Math.max(certainNanos, collected);
         stoodFrom = readSince || from > stoodTo + RIGHT_AFTER_NANOS ? from : stoodFrom;
         stoodTo = now;

@@ -11,6 +11,7 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.AheadField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.traffic.PauseField;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
@@ -196,6 +197,7 @@ public final class FetchHandler implements ApiHandler {
         }
         if (session.isFollower()) {
             session.clock().fetched(now, request.replicaEpoch());
+            session.clock().paused(PauseField.pauseMs(request.data()), now);
             call.whenDisconnected(() -> {
                 session.clock().disconnected();
                 own.hasAbandoned = true;

@@ -46,10 +46,12 @@ final class LeaderPace {
      * Returns the reason to give up the leadership, or null.
      *
      * @param lateMs by how much the present tick is late
-     * @param followersMs the longest recent delay of a single follower; a follower with such pauses is no better leader
+     * @param seenMs the longest recent delay of a single follower; a follower with such pauses is no better leader
+     * @param reportedMs the longest recent pause that the calmest follower has reported
      * @param commonMs the longest recent delay of all followers together, or of this leader
      */
-    String verdict(long lateMs, long followersMs, long commonMs, long end, long nowMs) {
+    String verdict(long lateMs, long seenMs, long reportedMs, long commonMs, long end, long nowMs) {
+        long followersMs = Math.max(seenMs, reportedMs);
         if (lateMs > Math.max(limits.pauseMs(), limits.harmlessMs(followersMs))
                 && pauses.add(lateMs, nowMs) > limits.handOverMs(followersMs)) {
             return "it stood still repeatedly, last for " + lateMs + " ms";
@@ -66,7 +68,10 @@ final class LeaderPace {
                 || fastest.totalMs(nowMs) < limits.handOverMs(Math.max(followersMs, commonMs))) {
             return null;
         }
-        return "all followers need " + fastest.totalMs(nowMs) / fastest.row() + " ms for its records instead of "
-                + Math.round(usualMs) + " ms";
+        long neededMs = fastest.totalMs(nowMs) / fastest.row();
+        // Followers whose own pauses explain the delay are slow themselves.
+        return neededMs <= limits.harmlessMs(reportedMs)
+                ? null
+                : "all followers need " + neededMs + " ms for its records instead of " + Math.round(usualMs) + " ms";
     }
 }

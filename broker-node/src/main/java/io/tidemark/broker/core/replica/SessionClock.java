@@ -5,6 +5,11 @@ package io.tidemark.broker.core.replica;
  * it, so that partitions that an incremental fetch does not name need no update (B14).
  */
 public final class SessionClock {
+    /** The most that one reported pause counts after a calm time. */
+    private static final long FIRST_PAUSE_MS = 400;
+
+    private final Peak pauses = new Peak(FIRST_PAUSE_MS);
+
     /** Receipt time of the session's last fetch, monotonic milliseconds; never goes back. */
     private long lastFetchMs = FollowerProgress.NEVER;
     /** Broker epoch of that fetch, -1 if the sender has none. */
@@ -19,6 +24,18 @@ public final class SessionClock {
         lastFetchMs = Math.max(lastFetchMs, nowMs);
         brokerEpoch = epoch;
         connected = true;
+    }
+
+    /** The follower reports that it has stood still for this long since its previous fetch (B25). */
+    public void paused(long pauseMs, long nowMs) {
+        if (pauseMs > 0) {
+            pauses.add(pauseMs, nowMs);
+        }
+    }
+
+    /** The longest recent pause that the follower has reported. */
+    public long longestPauseMs(long nowMs) {
+        return pauses.ms(nowMs);
     }
 
     /** The connection of the last fetch is closed (R4.11, B24). */

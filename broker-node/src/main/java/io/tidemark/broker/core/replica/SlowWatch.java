@@ -176,6 +176,21 @@ final class SlowWatch {
         return peakMs;
     }
 
+    /**
+     * The longest recent pause that the calmest follower in the ISR has reported. The leader cannot see pauses that fall
+     * together with its own, or with those of all other followers, as on machines that are all short of processors.
+     */
+    private long pauseOfCalmestMs(long nowMs) {
+        long leastMs = Long.MAX_VALUE;
+        for (Watched replica : replicas) {
+            if (replica.member && replica.follower != null) {
+                SessionClock session = replica.follower.session();
+                leastMs = Math.min(leastMs, session == null ? 0 : session.longestPauseMs(nowMs));
+            }
+        }
+        return leastMs == Long.MAX_VALUE ? 0 : leastMs;
+    }
+
     // ---- judging ----
 
     /** @param lateMs by how much this tick is late, because the leader itself was */
@@ -202,7 +217,13 @@ final class SlowWatch {
             }
         }
         if (usual.learned() && nowMs >= handOverFromMs) {
-            String own = pace.verdict(lateMs, peakOfOthersMs(leader.self(), nowMs), common.ms(nowMs), log.end(), nowMs);
+            String own = pace.verdict(
+                    lateMs,
+                    peakOfOthersMs(leader.self(), nowMs),
+                    pauseOfCalmestMs(nowMs),
+                    common.ms(nowMs),
+                    log.end(),
+                    nowMs);
             if (own != null) {
                 handOver(own, nowMs);
             }

@@ -3,6 +3,7 @@ package io.tidemark.broker.net.peer;
 import io.tidemark.broker.core.replica.FetchOverlap;
 import io.tidemark.broker.core.replica.FetchPosition;
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -13,6 +14,7 @@ import io.tidemark.broker.partition.traffic.BaseField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.partition.traffic.OverlapFields;
+import io.tidemark.broker.partition.traffic.PauseField;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.IsolationLevel;
@@ -104,6 +107,11 @@ final class LeaderFetch {
     /** When the leader last sent records, or when this fetch began; monotonic milliseconds. */
     private long recordsAtMs;
 
+    /** The {@link LoopWatch#allStallNanos} at the last request, and its time in monotonic milliseconds. */
+    private long reportedStallNanos;
+
+    private long reportedAtMs;
+
     private long requests;
     private long bytes;
 
@@ -123,6 +131,7 @@ final class LeaderFetch {
         this.settings = settings;
         this.throttle = throttle;
         this.recordsAtMs = loop.now().ms();
+        this.reportedAtMs = recordsAtMs;
     }
 
     int leader() {
@@ -217,10 +226,20 @@ final class LeaderFetch {
             OverlapFields.addInFlight(data, inFlight);
             awaitOverlap();
         }
+        PauseField.add(data, takePauseMs(nowMs));
         session.sent(inFlight > 0);
         inFlight++;
         requests++;
         connection.send(new FetchRequest(data, FETCH_VERSION), new Answer(session.generation()));
+    }
+
+    /** Returns for how long the loop has stood still since the last request. It has another watch after a change of its thread. */
+    private long takePauseMs(long nowMs) {
+        long stallNanos = loop.stalls().allStallNanos();
+        long pauseMs = Math.min(TimeUnit.NANOSECONDS.toMillis(stallNanos - reportedStallNanos), nowMs - reportedAtMs);
+        reportedStallNanos = stallNanos;
+        reportedAtMs = nowMs;
+        return pauseMs;
     }
 
     private boolean anotherIsDue(long nowMs) {

@@ -438,6 +438,43 @@ class SlowReplicasTest {
         assertThat(changes).singleElement().asString().contains("replica 1 is slow: it stood still");
     }
 
+    /** All brokers stand still together while they create many logs, or if they share too few processors. */
+    @ParameterizedTest
+    @CsvSource({
+        // The pauses of the leader, those that the followers report, and the hand-overs.
+        "200, 200, 200, 0",
+        "1000, 1000, 1000, 0",
+        "1000, 900, 1300, 0",
+        "4000, 4000, 4000, 0",
+        "1000, 1000, 0, 1",
+        "1000, 100, 100, 1"
+    })
+    void leaderHandsOverOnlyIfAFollowerPausesLess(int ownMs, int secondMs, int thirdMs, int handOvers) {
+        start("", "", "");
+        while (nowMs < 70_000) {
+            pauseLeader(ownMs);
+            run(1);
+            sessions.get(2).paused(secondMs, nowMs);
+            sessions.get(3).paused(thirdMs, nowMs);
+            run(ownMs);
+        }
+        assertThat(changes).hasSize(handOvers).allMatch(reason -> reason.contains("it stood still"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void followersThatAreLateByTheirOwnPausesGetNoLeadership(boolean reported, int handOvers) {
+        start("", "", "");
+        delayMs[2] = 100;
+        delayMs[3] = 100;
+        for (int i = 0; i < 200; i++) {
+            run(100);
+            sessions.get(2).paused(reported ? 95 : 0, nowMs);
+            sessions.get(3).paused(reported ? 95 : 0, nowMs);
+        }
+        assertThat(changes).hasSize(handOvers);
+    }
+
     @Test
     void pauseThatTwoTicksReportCountsOnce() {
         start("", "", "");
