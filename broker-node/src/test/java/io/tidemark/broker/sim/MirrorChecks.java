@@ -222,8 +222,8 @@ final class MirrorChecks {
         PartitionHistory original = log.source.history;
         if (original.state() != null && !original.state().copy().writable()) {
             return "is still fenced";
-        } else if (log.history.end() != original.end()) {
-            return "ends at " + original.end() + ", and its copy at " + log.history.end();
+        } else if (log.end() != original.end()) {
+            return "ends at " + original.end() + ", and its copy at " + log.end();
         }
         String difference = log.difference(original.end());
         return difference != null

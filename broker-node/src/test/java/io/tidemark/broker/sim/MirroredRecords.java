@@ -72,6 +72,11 @@ final class MirroredRecords {
         return Math.max(highestStart, skippedTo);
     }
 
+    /** Returns the committed end. A leader can commit the fillers of a skip and delete them in one turn, so that nobody sees them (M13). */
+    long end() {
+        return Math.max(history.end(), highestStart);
+    }
+
     /** Records that a compacted log may lack values among the records that it or its source has had so far. */
     void doubtValues() {
         if (compacted()) {
