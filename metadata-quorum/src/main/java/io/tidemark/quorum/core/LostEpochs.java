@@ -3,6 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskReport;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
@@ -30,18 +31,19 @@ final class LostEpochs {
         }
         return least.entrySet().stream()
                 .<MetadataRecord>map(topic -> new MetadataRecord.ModeSet(
-                        topic.getKey(), image.topic(topic.getKey()).mode(), topic.getValue()))
+                        topic.getKey(), image.anyTopic(topic.getKey()).mode(), topic.getValue()))
                 .toList();
     }
 
-    /** An epoch near the end of the range is damage. A deleted topic, and one that a restore still fills, have no mode to set. */
+    /** An epoch near the end of the range is damage. A topic that a restore still fills must not become a mirror's copy. */
     private static boolean isAhead(ClusterImage image, ReplicaReport log) {
         PartitionState state = image.partition(log.partition());
         int epoch = log.epochs().latestEpoch();
         return state != null
                 && epoch > state.leaderEpoch()
                 && epoch <= BackupDecisions.MAX_SOURCE_EPOCH
-                && image.topic(state.id().topicId()) != null
+                && (image.level() >= MetadataLevel.EPOCHS_OF_HIDDEN
+                        || image.topic(state.id().topicId()) != null)
                 && (state.copy().mirrored() || !state.copy().copied());
     }
 }

@@ -129,18 +129,17 @@ final class MirrorFollowing {
         require(mirror.matches(name), "the mirror %s does not copy %s", mirror.name(), name);
         require(topics < MirrorChange.MAX_TOPICS, "the mirror has %s topics; start a second one", topics);
         Mirror.Settings settings = mirror.settings();
-        ReplacedCopies.Legacy legacy = replaced.legacyOf(name);
+        ReplacedCopies.Legacy legacy = replaced.legacyOf(source);
         int replicas = settings.replicasOf(
                 source,
                 image,
                 Math.max(legacy.replicas(), change.context.settings().replicasIn(image)));
         Map<String, String> configs = settings.followed(source, image, replicas);
-        Map<String, String> kept = legacy.configsBeside(configs);
-        configs.putAll(kept);
-        MirroredTopic.Matched matched = matched(source, MirroredTopic.Matched.NONE, kept, configs);
+        configs.putAll(legacy.configs());
+        MirroredTopic.Matched matched = matched(source, MirroredTopic.Matched.NONE, legacy.configs(), configs);
         configs.putAll(settings.configs());
-        MirrorChange.refuse(creation.problemOfCopy(
-                new QuorumCommand.NewTopic(name, source.partitions(), replicas, List.of(), configs)));
+        MirrorChange.refuse(legacy.explain(creation.problemOfCopy(
+                new QuorumCommand.NewTopic(name, source.partitions(), replicas, List.of(), configs))));
         MirrorChange.refuse(Undo.nameProblem(image, names, name, false, change.context.settings()));
         TopicId id = creation.unusedId();
         int first = change.records.size();

@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
 import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.TopicState;
@@ -17,19 +18,18 @@ import java.util.TreeMap;
  * source provides, such as the tier and the racks (M18). Lives for one command.
  */
 final class ReplacedCopies {
-    /** The replication factor and the local settings that a renamed topic leaves to its new copy. */
-    record Legacy(int replicas, Map<String, String> configs) {
-        private static final Legacy NONE = new Legacy(0, Map.of());
+    /** The replication factor and the local settings that the renamed {@code topic} leaves to its new copy. */
+    record Legacy(String topic, int replicas, Map<String, String> configs) {
+        private static final Legacy NONE = new Legacy("", 0, Map.of());
 
-        /** Returns the settings that the copy gets besides those from its source. Of two min ISRs, the higher one counts. */
-        Map<String, String> configsBeside(Map<String, String> ofSource) {
-            String key = ClusterImage.MIN_ISR_KEY;
-            Map<String, String> kept = new TreeMap<>(configs);
-            if (kept.containsKey(key)
-                    && Integer.parseInt(kept.get(key)) <= Integer.parseInt(ofSource.getOrDefault(key, "1"))) {
-                kept.remove(key);
-            }
-            return kept;
+        /** Adds the remedy to a reason why the copy cannot be created, because one of these settings may be the cause. */
+        Problem explain(Problem problem) {
+            return problem == null || configs.isEmpty()
+                    ? problem
+                    : new Problem(
+                            problem.error(),
+                            problem.message() + "; the new copy takes " + String.join(", ", configs.keySet()) + " from "
+                                    + topic + ", so change such a setting there");
         }
     }
 
@@ -44,15 +44,26 @@ final class ReplacedCopies {
         this.mirror = mirror;
     }
 
-    Legacy legacyOf(String name) {
-        TopicState topic = renamed().get(name);
+    Legacy legacyOf(SourceTopic source) {
+        TopicState topic = renamed().get(source.name());
         if (topic == null) {
             return Legacy.NONE;
         }
         Map<String, String> configs = image.configs(ConfigResource.topic(topic.name()));
         Map<String, String> local = new TreeMap<>(configs);
         local.keySet().removeIf(key -> !mirror.settings().isLocal(key, configs) || !isLasting(key));
-        return new Legacy(DefaultReplicas.allowed(image, topic.partition(0).targetReplicas()), local);
+        if (minIsrIn(local) <= minIsrIn(source.configs())) {
+            // The copy then gets the source's value, and follows it.
+            local.remove(ClusterImage.MIN_ISR_KEY);
+        }
+        return new Legacy(
+                topic.name(), DefaultReplicas.allowed(image, topic.partition(0).targetReplicas()), local);
+    }
+
+    /** Returns 1 unless the settings have a number, which a source need not send. */
+    private static int minIsrIn(Map<String, String> configs) {
+        String value = configs.getOrDefault(ClusterImage.MIN_ISR_KEY, "");
+        return value.matches("\\d{1,9}") ? Integer.parseInt(value) : 1;
     }
 
     /** Throttles name the old replicas, and the user has lifted the protection only to allow the new copy. */
@@ -65,9 +76,7 @@ final class ReplacedCopies {
             renamed = new HashMap<>();
             for (Deletion deletion : image.undo().deletions()) {
                 TopicState topic = image.topic(deletion.topicId());
-                if (topic != null
-                        && topic.name().contains(MirrorScope.BEFORE_REWIND)
-                        && deletion.timeMs() >= mirror.sinceMs()) {
+                if (topic != null && topic.name().contains(MirrorScope.BEFORE_REWIND)) {
                     renamed.put(deletion.name(), topic);
                 }
             }

@@ -343,6 +343,26 @@ class MirrorDecisionsTest {
     }
 
     @Test
+    void m18_lowerMinIsrOfARenamedTopicDoesNotCountAlsoIfTheSourceHasOnlyTheDefault() {
+        c.force(new MetadataRecord.ConfigSet(ConfigResource.CLUSTER_DEFAULT, "min.insync.replicas", "3"));
+        give(new MirrorOrder.Start(OLD, version(), new Mirror.Settings("east", List.of("*"), 0, 3, Map.of(), true)));
+        assertThat(List.of(anew("a"), follow(configured(Map.of("min.insync.replicas", "3")))))
+                .containsOnly(NONE);
+        assertThat(c.image.topicConfig("a.before-rewind", "min.insync.replicas"))
+                .isEqualTo("2");
+        assertThat(a().partition(0).minIsr()).isEqualTo(3);
+    }
+
+    @Test
+    void m18_refusalOfANewCopyNamesTheTopicFromWhichItTakesSettings() {
+        c.force(new MetadataRecord.ConfigSet(ConfigResource.topic("a"), "preferred.leader.racks", "gone"));
+        anew("a");
+        MirrorOrder order = new MirrorOrder.Follow(OLD, version(), List.of(source("a", 2, 7)));
+        QuorumReply.Rows reply = (QuorumReply.Rows) c.run(new QuorumCommand.OrderMirror(order, "me"));
+        assertThat(reply.rows().getFirst().message()).contains("gone", "preferred.leader.racks from a.before-rewind");
+    }
+
+    @Test
     void m6_m15_clientsChangeOnlyLocalSettings() {
         follow(configured(Map.of("retention.ms", "5", "segment.ms", "6")));
         assertThat(List.of(set("retention.ms", "1"), delete("a"), grow("a"))).containsOnly(POLICY_VIOLATION);

@@ -2,17 +2,21 @@ package io.tidemark.quorum.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.EpochHistory;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.BrokerRegistered;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.quorum.core.TestCluster.Return;
 import java.util.List;
 import java.util.Map;
@@ -322,5 +326,15 @@ class RegistrationTest {
         assertThat(state.leaderEpoch()).isEqualTo(expected);
         assertThat(state.copy()).isEqualTo(before);
         assertThat(state.leader()).isEqualTo(2);
+    }
+
+    @Test
+    void r7152_leaderEpochOfADeletedTopicRisesTooBecauseItCanBeRestored() {
+        PartitionId id = c.partition();
+        c.force(new MetadataRecord.TopicHidden(id.topicId(), 0, "", Long.MAX_VALUE));
+        ReplicaReport log = new ReplicaReport(1, id, 0, 10, EpochHistory.of(40, 0));
+        c.run(TestCluster.with(c.returning(1, Return.UNCLEAN), List.of(log)));
+        assertThat(c.image.partition(id).leaderEpoch()).isEqualTo(41);
+        assertThat(c.image.topic(id.topicId())).isNull();
     }
 }

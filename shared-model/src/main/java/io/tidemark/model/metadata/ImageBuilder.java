@@ -302,7 +302,7 @@ public final class ImageBuilder {
 
     private void applyMirror(MetadataRecord.OfMirror record) {
         if (record instanceof MetadataRecord.ModeSet set) {
-            TopicState topic = topics.get(set.topicId());
+            TopicState topic = topic(set.topicId());
             Check.that(topic != null, "unknown topic %s", set.topicId());
             topic.partitions().forEach(state -> setMode(state, set));
         } else if (record instanceof MetadataRecord.PartitionRewound rewound) {

@@ -66,6 +66,9 @@ public final class MetadataLevel {
     /** Registrations that name the last answer to their process, from every broker that reads this level (R7.1). */
     public static final int LAST_ANSWER = 7;
 
+    /** Records that raise the leader epochs of a deleted topic which can still be restored (R7.152). */
+    public static final int EPOCHS_OF_HIDDEN = 7;
+
     /** The marks of {@link Ownership}, and the replication factors that {@code tidemark apply} sets (R7.150, R7.151). */
     public static final int OWNERS = 7;
 
