@@ -95,14 +95,24 @@ final class Steps implements AutoCloseable {
     }
 
     private Offer run(Step step, Offer expected) throws Exception {
-        if (expected.lines().stream().noneMatch(line -> line.contains("slowRequests="))) {
+        if (!namesSlowRequests(expected)) {
             return answer(step, expected);
         }
         // That field needs a slow request within the last minute, and the earlier steps can take longer.
-        return awaitNames(expected, () -> {
-            clients.produce();
-            return answer(step, expected);
-        });
+        return Awaitility.await("the field slowRequests of " + step.command())
+                .atMost(PATIENCE.multipliedBy(2))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .until(
+                        () -> {
+                            clients.produce();
+                            return answer(step, expected);
+                        },
+                        Steps::namesSlowRequests);
+    }
+
+    private static boolean namesSlowRequests(Offer offer) {
+        return offer.lines().stream().anyMatch(line -> line.contains("slowRequests=string"));
     }
 
     private Offer answer(Step step, Offer expected) throws Exception {
