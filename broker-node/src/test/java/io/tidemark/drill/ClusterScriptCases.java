@@ -345,7 +345,7 @@ abstract class ClusterScriptCases {
                 "quorum members --socket x | unknown option --socket",
                 "quorum remove x           | quorum remove needs the id of a controller, not x",
                 "quorum ad 104             | unknown command quorum ad; did you mean quorum add?",
-                "user                      | user needs one of: add remove list",
+                "user                      | user needs one of: add files remove list",
                 "secure rotat              | unknown command secure rotat; did you mean secure rotate?",
                 "secure rotate --issuers x | --issuers needs begin or finish, not x",
                 "user add                  | user add needs NAME",
