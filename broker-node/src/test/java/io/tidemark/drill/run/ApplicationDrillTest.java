@@ -138,10 +138,9 @@ class ApplicationDrillTest {
                                 "key",
                                 "--report",
                                 "r"))
-                        .contains(
-                                "site east (brokers 1 and 2) died",
-                                "a waiver allowed commits in west alone",
-                                "shop wrote ");
+                        // If the active controller is in east, its successor has not seen the processes end.
+                        .containsPattern("site east \\(brokers 1 and 2\\) (died|sent no heartbeats)")
+                        .contains("a waiver allowed commits in west alone", "shop wrote ");
                 writing.cancel(false);
             }
             shutDownEast(tidemark, manual);
