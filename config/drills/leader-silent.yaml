@@ -1,6 +1,8 @@
 # The pause is long enough to show whether a client leaves the broker, which Kafka's clients do only after 30 s by default.
 name: leader-silent
-promise: Clients with short timeouts leave a silent leader.
+promise: >
+  If a leader is silent for 20 s, clients with short timeouts go on with the next one within seconds, and nothing
+  acknowledged is lost.
 cluster:
   topics:
     - {name: orders, configs: {min.insync.replicas: 2}}
