@@ -7,11 +7,9 @@ import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
 import io.tidemark.model.metadata.MirrorScope;
-import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.TopicState;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Finds the topics that a rewind or a rejoin has renamed, so that their new copies get the replicas and the settings which no
@@ -49,26 +47,10 @@ final class ReplacedCopies {
         if (topic == null) {
             return Legacy.NONE;
         }
-        Map<String, String> configs = image.configs(ConfigResource.topic(topic.name()));
-        Map<String, String> local = new TreeMap<>(configs);
-        local.keySet().removeIf(key -> !mirror.settings().isLocal(key, configs) || !isLasting(key));
-        if (minIsrIn(local) <= minIsrIn(source.configs())) {
-            // The copy then gets the source's value, and follows it.
-            local.remove(ClusterImage.MIN_ISR_KEY);
-        }
         return new Legacy(
-                topic.name(), DefaultReplicas.allowed(image, topic.partition(0).targetReplicas()), local);
-    }
-
-    /** Returns 1 unless the settings have a number, which a source need not send. */
-    private static int minIsrIn(Map<String, String> configs) {
-        String value = configs.getOrDefault(ClusterImage.MIN_ISR_KEY, "");
-        return value.matches("\\d{1,9}") ? Integer.parseInt(value) : 1;
-    }
-
-    /** Throttles name the old replicas, and the user has lifted the protection only to allow the new copy. */
-    private static boolean isLasting(String key) {
-        return !key.endsWith(".throttled.replicas") && !key.equals(Protection.KEY);
+                topic.name(),
+                DefaultReplicas.allowed(image, topic.partition(0).targetReplicas()),
+                mirror.settings().inherited(image.configs(ConfigResource.topic(topic.name())), source));
     }
 
     private Map<String, TopicState> renamed() {

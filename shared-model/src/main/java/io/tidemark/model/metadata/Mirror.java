@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -153,12 +154,34 @@ public record Mirror(
             return configs.containsKey(key)
                     || key.equals(ClusterImage.MIN_ISR_KEY)
                     || RackSettings.KEYS.contains(key)
-                    || key.endsWith(".throttled.replicas")
+                    || isThrottle(key)
                     || key.startsWith("remote.")
                     || key.startsWith("local.retention.")
                     || key.equals(Deletion.RETENTION)
                     || key.equals(Protection.KEY)
                     || (Protection.isIn(ofCopy) && Protection.PINNED.contains(key));
+        }
+
+        private static boolean isThrottle(String key) {
+            return key.endsWith(".throttled.replicas");
+        }
+
+        /**
+         * Returns the local settings that a replaced copy leaves to the new one (M18). Throttles name the old replicas, and the user
+         * has lifted the protection only to allow the new copy. With a min ISR no higher than the source's, the copy follows the source.
+         */
+        public Map<String, String> inherited(Map<String, String> ofOldCopy, MirrorOrder.SourceTopic source) {
+            Map<String, String> local = new TreeMap<>(ofOldCopy);
+            local.keySet().removeIf(key -> !isLocal(key, ofOldCopy) || isThrottle(key) || key.equals(Protection.KEY));
+            if (minIsrIn(local).orElse(1) <= minIsrIn(source.configs()).orElse(1)) {
+                local.remove(ClusterImage.MIN_ISR_KEY);
+            }
+            return local;
+        }
+
+        /** Is empty unless the settings have a number, which a source need not send. */
+        private static Optional<Integer> minIsrIn(Map<String, String> configs) {
+            return Optional.ofNullable(configs.get(ClusterImage.MIN_ISR_KEY)).map(Ints::tryParse);
         }
 
         /** Returns the replication factor of a new copy. It reaches the source's as far as the brokers allow (M6). */
@@ -205,13 +228,13 @@ public record Mirror(
                 // A user who has lifted the protection here has left the value false.
                 after.putIfAbsent(Protection.KEY, "true");
             }
-            Integer minIsr = Ints.tryParse(ofSource.getOrDefault(ClusterImage.MIN_ISR_KEY, ""));
+            Optional<Integer> minIsr = minIsrIn(ofSource);
             String present = ofCopy.get(ClusterImage.MIN_ISR_KEY);
-            if (minIsr != null
+            if (minIsr.isPresent()
                     && !configs.containsKey(ClusterImage.MIN_ISR_KEY)
                     && (present == null || minIsrOfMirror)) {
                 // A new partition with few replicas lowers no value.
-                int value = Math.min(minIsr, Math.max(replicas, present == null ? 0 : Integer.parseInt(present)));
+                int value = Math.min(minIsr.get(), Math.max(replicas, present == null ? 0 : Integer.parseInt(present)));
                 boolean higher = value > image.effectiveMinIsr("", replicas, replicas);
                 after.compute(ClusterImage.MIN_ISR_KEY, (key, before) -> higher ? String.valueOf(value) : null);
             }
