@@ -40,6 +40,12 @@ public record ClusterPlan(
                 .anyMatch(role -> settings.getOrDefault(role, Map.of()).containsKey(Loops.KEY));
     }
 
+    /** True if the file lets the brokers acknowledge records that they have not synced. */
+    public boolean optsOutOfSyncs() {
+        return settings.values().stream()
+                .anyMatch(ofRole -> "replicated".equalsIgnoreCase(ofRole.get("log.durability")));
+    }
+
     /** Returns the names of all partitions of the drill's topics, as TOPIC-NUMBER. */
     public List<String> partitions() {
         return topics.stream()

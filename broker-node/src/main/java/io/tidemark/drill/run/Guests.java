@@ -1,17 +1,11 @@
 package io.tidemark.drill.run;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.drill.plan.ClusterPlan;
 import io.tidemark.drill.plan.Layout;
 import io.tidemark.drill.soak.Breach;
 import io.tidemark.drill.soak.Breaches;
 import io.tidemark.drill.soak.SoakTopic;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +26,6 @@ final class Guests {
     private final Breaches breaches;
     private final Consumer<String> tell;
     private final SplittableRandom random;
-    private final Path inventory;
 
     /** The partitions that were reassigned to the present guest. */
     private final List<TopicPartition> given = new ArrayList<>();
@@ -48,7 +41,6 @@ final class Guests {
         this.admins = admins;
         this.tell = tell;
         random = new SplittableRandom(seed);
-        inventory = site.work().resolve(ClusterMaker.INVENTORY);
         id = cluster.brokers().last();
     }
 
@@ -58,20 +50,9 @@ final class Guests {
         return id;
     }
 
-    /** Starts the guest, and gives it a replica of each topic. The balancer would not: it rests after each restart. */
+    /** Starts the guest in the rack of the first broker, and gives it a replica of each topic. The balancer would not: it rests after each restart. */
     void add(List<SoakTopic> topics) {
-        Network network = cluster.surroundings().network();
-        network.add(id);
-        // The guest joins the rack of the first broker. It has a network of its own, so it can have the same port.
-        String[] words = lineOf(cluster.brokers().first()).split(" ");
-        words[0] = Integer.toString(id);
-        words[2] = network.address(id);
-        words[4] = ClusterMaker.directories("broker-" + id, 2);
-        try {
-            Files.writeString(inventory, String.join(" ", words) + "\n", StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        site.enlist(id, cluster.brokers().first(), ClusterMaker.directories("broker-" + id, 2));
         SoakSite.insist("the start of broker " + id, tell, () -> cluster.query("start", Integer.toString(id), "--new"));
         given.clear();
         Layout layout = cluster.layout();
@@ -110,24 +91,6 @@ final class Guests {
         } finally {
             oneCopy.release(killed ? 1 : 0);
         }
-        cluster.surroundings().network().remove(id);
-        try {
-            for (Path disk : disks) {
-                MoreFiles.deleteRecursively(disk, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private String lineOf(int broker) {
-        try {
-            return Files.readAllLines(inventory).stream()
-                    .filter(line -> line.startsWith(broker + " "))
-                    .findFirst()
-                    .orElseThrow();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        site.dismiss(id, disks);
     }
 }

@@ -31,7 +31,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Runs a soak: sends one storm after the other over a cluster under load, and lets the cluster recover between them.
- * Brokers come and go meanwhile. In the end it reads everything, verifies all files, and restores the last backup.
+ * Brokers and controllers come and go meanwhile. In the end it cuts all power, reads everything, verifies all files, and
+ * restores the last backup.
  */
 final class SoakRun {
     /** Each sample stops the witnesses for a full collection, so a long soak takes them less often. */
@@ -84,17 +85,20 @@ final class SoakRun {
             workload.createTopics();
             admins.awaitGroupCoordinators();
             journal.tell("seed " + seed + ": broker " + storms.witnessBroker() + " and controller "
-                    + storms.witnessController() + " never restart");
+                    + storms.witnessController() + " do not restart while they are measured");
             workload.start(latencyUs::recordValue, troubles::wasFullSince);
             site.backups().start();
             workload.awaitFirstRecords();
             startMs = journal.loadRuns();
             together(List.of(
                     () -> storm(troubles),
-                    () -> host(new Guests(site, admins, seed, oneCopy, breaches, journal::tell)),
+                    () -> host(
+                            new Guests(site, admins, seed, oneCopy, breaches, journal::tell),
+                            new GuestControllers(site, seed, breaches, journal::tell)),
                     () -> every(Math.max(LEAST_SAMPLE_MS, lengthMs / SAMPLES), atMs -> sample(gauges, atMs)),
                     () -> every(Math.max(1_000, lengthMs / LATENCY_POINTS), this::watchClients)));
             long ranMs = Math.min(lengthMs, System.currentTimeMillis() - startMs);
+            blackOut(troubles);
             long restored = 0;
             if (abandoned) {
                 breaches.add(Breach.STALLED, "the drill was abandoned: nothing was read back, verified or restored");
@@ -166,23 +170,44 @@ final class SoakRun {
             if (!goesOn()) {
                 return;
             }
-            together(storm.stream()
-                    .<Runnable>map(blow -> () -> strike(troubles, blow))
-                    .toList());
-            boolean recovered = attempt(
-                    Breach.STALLED,
-                    () -> SoakSite.insist("the recovery", words -> {}, () -> {
-                        troubles.reviveTheDead();
-                        troubles.requireRecovery();
-                    }));
-            if (recovered) {
-                journal.tell("the cluster has recovered");
+            if (weather(troubles, storm)) {
                 oneCopy.release(copies);
-                checkBackups();
-            } else {
-                abandoned = true;
             }
         }
+    }
+
+    private void blackOut(SoakTroubles troubles) {
+        if (site.drill().cluster().optsOutOfSyncs()) {
+            journal.tell(
+                    "left out: the cuts of all power, because they may lose records with log.durability=replicated");
+            return;
+        }
+        for (List<Blow> storm : storms.blackouts(lengthMs)) {
+            if (!abandoned) {
+                Waiting.seconds(CALM_S);
+                weather(troubles, storm);
+            }
+        }
+    }
+
+    /** Returns false if the cluster does not recover from the storm. */
+    private boolean weather(SoakTroubles troubles, List<Blow> storm) {
+        together(storm.stream()
+                .<Runnable>map(blow -> () -> strike(troubles, blow))
+                .toList());
+        boolean recovered = attempt(
+                Breach.STALLED,
+                () -> SoakSite.insist("the recovery", words -> {}, () -> {
+                    troubles.reviveTheDead();
+                    troubles.requireRecovery();
+                }));
+        if (recovered) {
+            journal.tell("the cluster has recovered");
+            checkBackups();
+        } else {
+            abandoned = true;
+        }
+        return recovered;
     }
 
     private void checkBackups() {
@@ -200,11 +225,14 @@ final class SoakRun {
         trouble(blow.trouble(), blow.node(), () -> troubles.suffer(blow));
     }
 
-    private void host(Guests guests) {
+    private void host(Guests guests, GuestControllers controllers) {
         for (int restS = GUEST_S / 2; rest(restS); restS = 2 * GUEST_S) {
             int id = guests.next();
             trouble(Trouble.ADD_BROKER, id, () -> guests.add(workload.topics()));
+            int controller = controllers.next();
+            trouble(Trouble.ADD_CONTROLLER, controller, controllers::add);
             rest(GUEST_S);
+            trouble(Trouble.REMOVE_CONTROLLER, controller, controllers::remove);
             trouble(Trouble.RETIRE_BROKER, id, guests::retire);
         }
     }

@@ -1,5 +1,7 @@
 package io.tidemark.drill.run;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
@@ -7,7 +9,10 @@ import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.soak.Breach;
 import io.tidemark.tls.Operator;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +61,55 @@ record SoakSite(
         return List.of(
                 cluster.disk(broker, FILLING_DISK),
                 cluster.surroundings().disks().behind(broker, FAILING_DISK));
+    }
+
+    /** Gives a further node a network, and a line in the inventory with the port, rack and settings of the node {@code like}. */
+    void enlist(int node, int like, String directories) {
+        Network network = cluster.surroundings().network();
+        network.add(node);
+        editInventory(lines -> {
+            String[] words = lines.stream()
+                    .filter(line -> line.startsWith(like + " "))
+                    .findFirst()
+                    .orElseThrow()
+                    .split(" ");
+            words[0] = Integer.toString(node);
+            words[2] = network.address(node);
+            words[4] = directories;
+            lines.add(String.join(" ", words));
+        });
+    }
+
+    /** Removes the line, the network and the directories of a further node that has ended. */
+    void dismiss(int node, List<Path> directories) {
+        editInventory(lines -> lines.removeIf(line -> line.startsWith(node + " ")));
+        cluster.surroundings().network().remove(node);
+        try {
+            for (Path directory : directories) {
+                MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void editInventory(Consumer<List<String>> edit) {
+        Path inventory = work.resolve(ClusterMaker.INVENTORY);
+        try {
+            List<String> lines = new ArrayList<>(Files.readAllLines(inventory));
+            edit.accept(lines);
+            Replacing.write(inventory, String.join("\n", lines) + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Repeats a command of {@code tidemark cluster quorum} until it succeeds. */
+    void changeQuorum(Consumer<String> tell, String command, int controller) {
+        insist(
+                "quorum " + command + " " + controller,
+                tell,
+                () -> cluster.query("quorum", command, Integer.toString(controller)));
     }
 
     QuorumVoter healthPort(int node) {

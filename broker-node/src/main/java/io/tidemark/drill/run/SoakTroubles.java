@@ -1,5 +1,6 @@
 package io.tidemark.drill.run;
 
+import com.google.common.collect.Sets;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -34,7 +37,7 @@ final class SoakTroubles {
     private final List<QuorumVoter> healthPorts;
 
     /** A trouble holds a node's lock while it has stopped or paused the process. */
-    private final Map<Integer, Object> locks = new ConcurrentHashMap<>();
+    private final Map<Integer, Lock> locks = new ConcurrentHashMap<>();
 
     /** The last time by the wall clock at which a disk was full; Long.MAX_VALUE while one is. */
     private volatile long fullMs;
@@ -60,7 +63,9 @@ final class SoakTroubles {
         Runnable last = () -> Waiting.seconds(blow.forMs() / 1e3);
         switch (blow.trouble()) {
             case KILL_BROKER, KILL_CONTROLLER -> restart(node, "KILL", last);
-            case CUT_POWER_OF_BROKER, CUT_POWER_OF_CONTROLLER -> cutPower(node, last);
+            case CUT_POWER_OF_BROKER, CUT_POWER_OF_CONTROLLER -> cutPower(Set.of(node), last);
+            case CUT_ALL_POWER -> cutPower(Set.copyOf(cluster.nodes()), last);
+            case REPLACE_CONTROLLER -> replaceController(node, last);
             case PAUSE_BROKER, PAUSE_CONTROLLER -> pause(node, last);
             case CUT_BROKER, CUT_CONTROLLER -> cut(node, "all", last);
             case CUT_BROKER_FROM_CONTROLLERS -> cut(node, "controllers", last);
@@ -85,7 +90,8 @@ final class SoakTroubles {
                 last.run();
                 site.backups().start();
             }
-            case ADD_BROKER, RETIRE_BROKER -> throw new IllegalStateException(blow + " is no part of a storm");
+            case ADD_BROKER, ADD_CONTROLLER, REMOVE_CONTROLLER, RETIRE_BROKER ->
+                throw new IllegalStateException(blow + " is no part of a storm");
         }
     }
 
@@ -130,57 +136,80 @@ final class SoakTroubles {
         });
     }
 
-    private Object lockOf(int node) {
-        return locks.computeIfAbsent(node, id -> new Object());
-    }
-
-    private void revive(int node) {
-        synchronized (lockOf(node)) {
-            if (!cluster.running().contains(node)) {
-                breaches.add(Breach.DIED, "node " + node + " has ended; its log says why");
-                start(node);
+    /**
+     * Runs work on nodes that run, and that no other trouble stops meanwhile. It takes their locks in the order of their ids, so
+     * that no two troubles wait for each other.
+     */
+    private void alone(Set<Integer> nodes, Runnable work) {
+        List<Lock> held = nodes.stream()
+                .sorted()
+                .map(node -> locks.computeIfAbsent(node, id -> new ReentrantLock()))
+                .toList();
+        held.forEach(Lock::lock);
+        try {
+            Set<Integer> dead = reportDead(nodes, "has ended");
+            if (!dead.isEmpty()) {
+                start(dead);
             }
+            work.run();
+        } finally {
+            held.forEach(Lock::unlock);
         }
     }
 
-    private void start(int node) {
-        SoakSite.insist("the start of node " + node, tell, () -> {
+    private void revive(int node) {
+        alone(Set.of(node), () -> {});
+    }
+
+    private Set<Integer> reportDead(Set<Integer> nodes, String words) {
+        Set<Integer> dead = Sets.difference(nodes, cluster.running()).immutableCopy();
+        dead.forEach(node -> breaches.add(Breach.DIED, "node " + node + " " + words + "; its log says why"));
+        return dead;
+    }
+
+    private void start(Set<Integer> nodes) {
+        SoakSite.insist("the start of the nodes " + nodes, tell, () -> {
             try {
-                cluster.start(Set.of(node));
+                cluster.start(nodes);
             } finally {
-                if (!cluster.running().contains(node)) {
-                    breaches.add(Breach.DIED, "node " + node + " has ended during its start; its log says why");
-                }
+                reportDead(nodes, "has ended during its start");
             }
         });
     }
 
     private void restart(int node, String signal, Runnable meanwhile) {
-        synchronized (lockOf(node)) {
-            revive(node);
+        alone(Set.of(node), () -> {
             cluster.end(node, signal);
             meanwhile.run();
-            start(node);
-        }
+            start(Set.of(node));
+        });
     }
 
-    private void cutPower(int node, Runnable meanwhile) {
-        synchronized (lockOf(node)) {
-            revive(node);
-            power.cut(Set.of(node), 0);
+    private void cutPower(Set<Integer> nodes, Runnable meanwhile) {
+        alone(nodes, () -> {
+            power.cut(nodes, 0);
             meanwhile.run();
-            power.restore(Set.of(node));
-            start(node);
-        }
+            power.restore(nodes);
+            start(nodes);
+        });
+    }
+
+    /** The controller loses its directory, and joins the quorum again as a new member. */
+    private void replaceController(int node, Runnable meanwhile) {
+        alone(Set.of(node), () -> {
+            cluster.end(node, "KILL");
+            DrillCluster.emptyDirectory(cluster.directory(node));
+            meanwhile.run();
+            site.changeQuorum(tell, "replace", node);
+        });
     }
 
     private void pause(int node, Runnable meanwhile) {
-        synchronized (lockOf(node)) {
-            revive(node);
+        alone(Set.of(node), () -> {
             cluster.signal(Set.of(node), "STOP");
             meanwhile.run();
             cluster.signal(Set.of(node), "CONT");
-        }
+        });
     }
 
     private void cut(int node, String from, Runnable meanwhile) {

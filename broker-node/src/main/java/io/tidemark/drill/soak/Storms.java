@@ -15,12 +15,17 @@ import java.util.stream.Stream;
  * so each kind comes once before any comes again.
  *
  * <p>One broker and one controller are the witnesses: they suffer everything but the end of their process. A restart
- * would hide what they leak.
+ * would hide what they leak. So the blackouts, which cut the power of all nodes, come after the other storms.
  */
 public final class Storms {
     private static final int SPREAD_MS = 6_000;
     private static final int SHORTEST_MS = 2_000;
     private static final int LONGEST_MS = 15_000;
+    private static final long BLACKOUT_EVERY_MS = 900_000;
+    private static final int MOST_BLACKOUTS = 10;
+    private static final List<Trouble> DEALT = Stream.of(Trouble.values())
+            .filter(trouble -> trouble.victim != null)
+            .toList();
 
     private final Layout layout;
     private final Random random;
@@ -58,9 +63,7 @@ public final class Storms {
 
     public List<Blow> next() {
         if (deck.isEmpty()) {
-            Stream.of(Trouble.values())
-                    .filter(trouble -> trouble.victim != null)
-                    .forEach(deck::add);
+            deck.addAll(DEALT);
             Collections.shuffle(deck, random);
         }
         List<Blow> storm = new ArrayList<>();
@@ -69,10 +72,23 @@ public final class Storms {
             if (node < 0 || deck.get(0).destroysACopy() && destroysACopy(storm)) {
                 break;
             }
-            storm.add(
-                    new Blow(deck.remove(0), node, random.nextInt(SPREAD_MS), random.nextInt(SHORTEST_MS, LONGEST_MS)));
+            storm.add(blow(deck.remove(0), node));
         }
         return storm;
+    }
+
+    /** Returns the last storms of a soak. Each is a cut of all power and one more trouble, but none of a disk, which needs power. */
+    public List<List<Blow>> blackouts(long lengthMs) {
+        List<Trouble> others =
+                DEALT.stream().filter(trouble -> trouble.victim != Victim.DISK).toList();
+        return Stream.generate(() -> others.get(random.nextInt(others.size())))
+                .limit(Math.min(MOST_BLACKOUTS, 1 + lengthMs / BLACKOUT_EVERY_MS))
+                .map(other -> List.of(blow(Trouble.CUT_ALL_POWER, 0), blow(other, victim(other.victim, List.of()))))
+                .toList();
+    }
+
+    private Blow blow(Trouble trouble, int node) {
+        return new Blow(trouble, node, random.nextInt(SPREAD_MS), random.nextInt(SHORTEST_MS, LONGEST_MS));
     }
 
     public static boolean destroysACopy(List<Blow> storm) {

@@ -14,6 +14,7 @@ public enum Trouble {
     CUT_POWER_OF_CONTROLLER(Victim.MORTAL_CONTROLLER),
     PAUSE_CONTROLLER(Victim.CONTROLLER),
     CUT_CONTROLLER(Victim.CONTROLLER),
+    REPLACE_CONTROLLER(Victim.MORTAL_CONTROLLER),
     FAIL_DISK(Victim.DISK),
     FREEZE_DISK(Victim.DISK),
     REPLACE_DISK(Victim.DISK),
@@ -25,9 +26,14 @@ public enum Trouble {
     RENEW_CERTIFICATES(Victim.NONE),
     KILL_BACKUP(Victim.NONE),
 
-    /** These two go on beside the storms, one after the other. */
+    /** These four go on beside the storms, one after the other. */
     ADD_BROKER(null),
-    RETIRE_BROKER(null);
+    ADD_CONTROLLER(null),
+    REMOVE_CONTROLLER(null),
+    RETIRE_BROKER(null),
+
+    /** It restarts the witnesses, so it comes only after their last sample. */
+    CUT_ALL_POWER(null);
 
     /** The nodes among which a storm chooses. */
     enum Victim {
@@ -45,7 +51,7 @@ public enum Trouble {
         CONTROLLER
     }
 
-    /** Null if no storm has this trouble. */
+    /** Null if this trouble is not among those that are dealt to the storms. */
     final Victim victim;
 
     Trouble(Victim victim) {

@@ -28,7 +28,7 @@ class StormsTest {
 
     @Property(tries = 50)
     void eachKindComesOnceBeforeAnyComesAgain(@ForAll long seed) {
-        EnumSet<Trouble> kinds = EnumSet.complementOf(EnumSet.of(Trouble.ADD_BROKER, Trouble.RETIRE_BROKER));
+        EnumSet<Trouble> kinds = EnumSet.complementOf(EnumSet.range(Trouble.ADD_BROKER, Trouble.CUT_ALL_POWER));
         assertThat(storms(seed).stream()
                         .flatMap(List::stream)
                         .map(Blow::trouble)
@@ -42,7 +42,7 @@ class StormsTest {
         for (List<Blow> storm : storms(seed)) {
             assertThat(storm).isNotEmpty();
             assertThat(storm)
-                    .filteredOn(blow -> blow.trouble().key().matches("(kill|cut-power).*"))
+                    .filteredOn(blow -> blow.trouble().key().matches("(kill|cut-power|replace-controller).*"))
                     .allMatch(blow -> witnesses.isMortal(blow.node()));
             assertThat(storm)
                     .filteredOn(blow ->
@@ -66,5 +66,17 @@ class StormsTest {
                         .noneMatch(blow -> blow.trouble().victim == Victim.DISK && blow.node() == cut.node());
             }
         }
+    }
+
+    @Property(tries = 50)
+    void aLongerSoakHasMoreBlackoutsAndNoneMeetsATroubleOfADisk(@ForAll long seed) {
+        Map.of(5, 1, 120, 9, 1440, 10)
+                .forEach((minutes, count) -> assertThat(new Storms(LAYOUT, seed).blackouts(minutes * 60_000L))
+                        .hasSize(count)
+                        .allSatisfy(storm -> assertThat(storm)
+                                .extracting(Blow::trouble)
+                                .containsOnlyOnce(Trouble.CUT_ALL_POWER)
+                                .hasSize(2)
+                                .noneMatch(trouble -> trouble.victim == Victim.DISK)));
     }
 }
