@@ -27,9 +27,10 @@ final class JournalChecks {
     /**
      * The durable part of a log at a crash.
      *
+     * @param start the log start offset at that moment, which need not be durable; the log has no epochs below it
      * @param written the log end offset at that moment
      */
-    private record Promise(Path root, long end, int lastEpoch, long written) {}
+    private record Promise(Path root, long start, long end, int lastEpoch, long written) {}
 
     private record Place(Path root, long stamp, long durableEnd) {}
 
@@ -68,7 +69,7 @@ final class JournalChecks {
                         "J10",
                         host.name() + " needs the journal, but the format is " + new String(identity(root), UTF_8));
             }
-            promises.put(host.id(), new Promise(root, end, log.epochs().epochAt(end - 1), log.logEndOffset()));
+            promises.put(host.id(), new Promise(root, log.logStartOffset(), end, log.epochs().epochAt(end - 1), log.logEndOffset()));
             if (end > log.recoveryPoint()) {
                 machine.sim().checks().care.seen.add("a crash meets records that only the journal has synced");
             }
@@ -164,7 +165,7 @@ final class JournalChecks {
         if (log.logEndOffset() < promise.end) {
             breach(journalHarmed ? "J8" : "J1", state);
         } else if (log.logEndOffset() > Math.max(promise.written, log.logStartOffset())
-                || promise.end > log.localStartOffset() && log.epochs().epochAt(promise.end - 1) != promise.lastEpoch) {
+                || promise.end > Math.max(promise.start, log.localStartOffset()) && log.epochs().epochAt(promise.end - 1) != promise.lastEpoch) {
             breach("J7", state);
         }
     }
