@@ -71,6 +71,7 @@ final class DiskTrouble implements SimDisk.Faults {
         if (endAfter > 0 && --endAfter == 0) {
             endAfter = -1;
             Machine.Crash kind = endAs;
+            machine.journal.endsIn(path);
             end = new ProcessEnd(() -> machine.crash(kind));
             throw end;
         }

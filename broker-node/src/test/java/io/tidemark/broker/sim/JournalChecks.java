@@ -21,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Checks that one machine's logs come back from a crash with all that was durable: J1 to J4, J7, J8 and J10. */
 final class JournalChecks {
@@ -28,7 +30,7 @@ final class JournalChecks {
      * The durable part of a log at a crash.
      *
      * @param start the log start offset at that moment, which need not be durable; the log has no epochs below it
-     * @param written the log end offset at that moment
+     * @param written the end of all that the log had written at that moment
      */
     private record Promise(Path root, long start, long end, int lastEpoch, long written) {}
 
@@ -43,12 +45,20 @@ final class JournalChecks {
 
     private boolean journalHarmed;
 
+    /** Null unless the process is about to end in the middle of an operation. */
+    private Path interrupted;
+
     JournalChecks(Machine machine) {
         this.machine = machine;
     }
 
     void harmed() {
         harmed = true;
+    }
+
+    /** Notes the file in whose operation the process ends. */
+    void endsIn(Path file) {
+        interrupted = file;
     }
 
     /** Notes what the running process may have acknowledged. */
@@ -69,11 +79,30 @@ final class JournalChecks {
                         "J10",
                         host.name() + " needs the journal, but the format is " + new String(identity(root), UTF_8));
             }
-            promises.put(host.id(), new Promise(root, log.logStartOffset(), end, log.epochs().epochAt(end - 1), log.logEndOffset()));
+            promises.put(
+                    host.id(),
+                    new Promise(root, log.logStartOffset(), end, log.epochs().epochAt(end - 1), written(host)));
             if (end > log.recoveryPoint()) {
                 machine.sim().checks().care.seen.add("a crash meets records that only the journal has synced");
             }
         }
+        interrupted = null;
+    }
+
+    /** The end of a process can interrupt a write of several batches. The file then has some that the log does not count yet. */
+    private long written(PartitionHost host) {
+        long end = host.log().logEndOffset();
+        Path folder = Machine.ROOT.resolve(machine.folder(host));
+        if (machine.names(folder).stream()
+                .filter(name -> name.endsWith(".log"))
+                .map(folder::resolve)
+                .anyMatch(file -> file.equals(interrupted))) {
+            for (RecordBatch batch :
+                    MemoryRecords.readableRecords(machine.stored(interrupted)).batches()) {
+                end = Math.max(end, batch.nextOffset());
+            }
+        }
+        return end;
     }
 
     /** Checks a log whose end, stamp or disk has changed, without waiting for a crash that would show the fault. */
@@ -165,7 +194,8 @@ final class JournalChecks {
         if (log.logEndOffset() < promise.end) {
             breach(journalHarmed ? "J8" : "J1", state);
         } else if (log.logEndOffset() > Math.max(promise.written, log.logStartOffset())
-                || promise.end > Math.max(promise.start, log.localStartOffset()) && log.epochs().epochAt(promise.end - 1) != promise.lastEpoch) {
+                || promise.end > Math.max(promise.start, log.localStartOffset())
+                        && log.epochs().epochAt(promise.end - 1) != promise.lastEpoch) {
             breach("J7", state);
         }
     }

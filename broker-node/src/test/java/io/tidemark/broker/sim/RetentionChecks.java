@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.log.ReadResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -33,17 +34,20 @@ record RetentionChecks(Simulation sim) {
         }
     }
 
-    /** R3.17, H11: the records below that offset are too old, or enough bytes were written behind them. */
+    /** R3.17, H11: each record below that offset is too old, or enough bytes were written behind it. */
     private boolean hasExpired(Machine machine, PartitionHost host, PartitionHistory history, long logStart) {
         if (Topic.isInternal(host.name().topic())) {
             return false;
         }
         long bytes = sim.profile().log().retention().bytes();
-        long known = history.bytesWrittenFrom(logStart);
-        if (bytes >= 0
-                && (history.isCopy()
-                        || known >= bytes
-                        || known + unsyncedBytes(host) + grownBytes(machine, host, history, logStart) >= bytes)) {
+        LongPredicate surplusBelow = offset -> {
+            long known = history.bytesWrittenFrom(offset);
+            return bytes >= 0
+                    && (history.isCopy()
+                            || known >= bytes
+                            || known + unsyncedBytes(host) + grownBytes(machine, host, history, offset) >= bytes);
+        };
+        if (surplusBelow.test(logStart)) {
             saw("retention by size");
             return true;
         } else if (sim.unsetTimes() != null) {
@@ -59,7 +63,9 @@ record RetentionChecks(Simulation sim) {
         return sim.compacts()
                 || !history.isReconciled(host.replica())
                 || history.records(history.deletedBelow(), logStart).stream()
-                        .allMatch(record -> record.marker() != null || record.timestamp() <= oldMs);
+                        .allMatch(record -> record.marker() != null
+                                || record.timestamp() <= oldMs
+                                || surplusBelow.test(record.offset() + 1));
     }
 
     private void saw(String situation) {
