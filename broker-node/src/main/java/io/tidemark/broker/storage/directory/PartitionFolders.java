@@ -49,13 +49,14 @@ final class PartitionFolders {
     /**
      * Finds the logs, and the remains of removed partitions. Returns the logs that are missing: the expected
      * ones that were not removed, and those that do not name their topic. A log is not missing if a crash has cut its
-     * creation short, because its first sync would have stored its topic.
+     * creation short, because its first sync would have stored its topic. That holds for both names of one that was being renamed.
      *
      * @param written the expected logs that are known to have had records
      */
     Set<LogName> list(Set<LogName> expected, Set<LogName> written) throws IOException {
         Set<LogName> missing = new TreeSet<>(expected);
         Set<String> removed = new HashSet<>();
+        Set<LogName> unfinished = new HashSet<>();
         for (String name : disk.list(root).stream().sorted().toList()) {
             Path path = root.resolve(name);
             if (name.endsWith(Disk.DELETED_SUFFIX)) {
@@ -72,7 +73,7 @@ final class PartitionFolders {
                     found.add(new FoundLog(logName.get(), id, path));
                     missing.remove(logName.get());
                 } else if (isUnwritten(path, logName.filter(expected::contains).isPresent() || hasOwnFiles(path))) {
-                    logName.filter(log -> !written.contains(log)).ifPresent(missing::remove);
+                    logName.filter(log -> !written.contains(log)).ifPresent(unfinished::add);
                     remains.add(path);
                 } else {
                     unidentified.add(path);
@@ -83,6 +84,8 @@ final class PartitionFolders {
                 }
             }
         }
+        missing.removeAll(unfinished);
+        missing.removeAll(new RenameNote(disk, root).secondNames(unfinished));
         for (FoundLog copy : copies(expected)) {
             found.remove(copy);
             setAside(copy, false);

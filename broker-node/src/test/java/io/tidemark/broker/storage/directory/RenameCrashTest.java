@@ -132,6 +132,29 @@ class RenameCrashTest {
         assertThat(step).isGreaterThan(40);
     }
 
+    /** The folder of a new log is not synced before its first record, so a loss of power can take all of its files (J2, J11). */
+    @Test
+    void newLogIsNotMissedUnderEitherName() throws IOException {
+        int gone = 0;
+        for (int seed = 0; seed < 200; seed++) {
+            disk = new SimDisk(new Random(7_919L * seed));
+            disk.createDirectory(ROOT);
+            start("boot");
+            Claim claim = new Claim(FIRST.get(2), IDS.get(2));
+            store.whenFree(claim, () -> {});
+            store.create(claim, store.newLog(claim, LogSettings.DEFAULTS.withSynced(true)));
+            directory.checkpointHighWatermarks(Map.of(claim.id, 0L));
+            disk.faults(SimDisk.Faults.after(new AtomicInteger(seed % 10)));
+            store.rename(claim, LAST.get(2), Runnable::run);
+            disk.faults((operation, path, bytes) -> {});
+            disk.losePower();
+            start("other");
+            assertThat(directory.state().doubted()).as("seed %d", seed).isEmpty();
+            gone += logs.isEmpty() ? 1 : 0;
+        }
+        assertThat(gone).isPositive();
+    }
+
     private boolean renameUntil(int step) {
         AtomicInteger left = new AtomicInteger(step);
         disk.faults(SimDisk.Faults.after(left));
