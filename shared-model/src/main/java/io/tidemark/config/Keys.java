@@ -457,11 +457,12 @@ public final class Keys {
                 number("undo.retention.ms", 86_400_000, 0, MAX_LONG)
                         .dynamicForAll()
                         .topics("undo.retention.ms")
-                        .says("Milliseconds for which a deleted topic can be restored; 0 in an upgraded cluster."),
+                        .says(
+                                "Milliseconds for which a deleted topic can be restored; 0 in a cluster that began with 0.1 or 0.2."),
                 choice("balance.mode", ClusterValues.Mode.ON)
                         .dynamicForAll()
                         .says(
-                                "Whether the balancer moves replicas (on), or only plans (advise, as in an upgraded cluster)."),
+                                "Whether the balancer moves replicas (on), or only plans (advise, as in a cluster that began with 0.1 or 0.2)."),
                 number("balance.replace.after.ms", 900_000, 0, MAX_LONG)
                         .dynamicForAll()
                         .says("Milliseconds after which the balancer replaces the replicas of an absent broker."),
