@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.Streams;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.CopyState;
@@ -28,8 +29,8 @@ import java.util.stream.Stream;
  * until its ISR is full again.
  */
 final class RestoreChecks {
-    private static final Pattern WRITER = Pattern.compile("^\\[(?<topic>\\S+)-(?<partition>\\d+)] .*"
-            + " broker (?<writer>\\d+) wrote them itself in leader epoch (?<epoch>\\d+)");
+    private static final Pattern WRITER =
+            Pattern.compile(" broker (?<writer>\\d+) wrote them itself in leader epoch (?<epoch>\\d+)");
 
     /** The known facts about a partition in doubt. */
     private static final class Doubt {
@@ -206,7 +207,7 @@ final class RestoreChecks {
     void setAside(String message, Predicate<PartitionId> named) {
         sim.trace().note("set aside", message);
         Matcher writer = WRITER.matcher(message);
-        if (writer.find() && hasLostItsIsrAgain(writer)) {
+        if (writer.find() && hasLostItsIsrAgain(writer, named)) {
             sim.checks().care.seen.add("records set aside after a second loss of the ISR");
         }
         writer.reset();
@@ -232,17 +233,18 @@ final class RestoreChecks {
     }
 
     /** True if another broker than the writer leads, and has won the last election after a loss of the whole ISR. */
-    private boolean hasLostItsIsrAgain(Matcher message) {
-        TopicState topic = sim.checks().newest().anyTopic(message.group("topic"));
-        if (topic == null
-                || Integer.parseInt(message.group("partition"))
-                        >= topic.partitions().size()) {
-            return false;
-        }
-        PartitionState state = topic.partition(Integer.parseInt(message.group("partition")));
+    private boolean hasLostItsIsrAgain(Matcher message, Predicate<PartitionId> named) {
         int writer = Integer.parseInt(message.group("writer"));
-        return writer != state.leader()
-                && writer != state.history().leaderOf(state.history().lossOfIsrEpoch());
+        return stateOf(named)
+                .anyMatch(state -> writer != state.leader()
+                        && writer != state.history().leaderOf(state.history().lossOfIsrEpoch()));
+    }
+
+    /** Goes by the id, because another topic may have the name in a message by now. */
+    private Stream<PartitionState> stateOf(Predicate<PartitionId> named) {
+        return Streams.stream(sim.checks().newest().allTopics())
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(state -> named.test(state.id()));
     }
 
     /** A replica that was rebuilt on another disk has lost its log, although the failed disk has not returned yet (D8). */
@@ -257,10 +259,8 @@ final class RestoreChecks {
         if (truncations.getOrDefault(writer, Set.of()).stream().anyMatch(named)) {
             return true;
         }
-        TopicState topic = sim.checks().newest().anyTopic(message.group("topic"));
-        int partition = Integer.parseInt(message.group("partition"));
         int epoch = Integer.parseInt(message.group("epoch"));
-        return topic != null && topic.partition(partition).history().gaveWaySince(writer, epoch);
+        return stateOf(named).anyMatch(state -> state.history().gaveWaySince(writer, epoch));
     }
 
     /** Receives each new state of a partition. */

@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.Streams;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.RackSettings;
@@ -213,11 +214,37 @@ final class Sites {
             case SITE_CUT, SITE_MUTE -> cut(site, step.fault() == Fault.SITE_CUT, micros);
             case HIGHER_MIN_ISR -> raiseMinIsr(micros);
             case RACK_CHANGE -> {
+                if (!moved) {
+                    spreadAgain();
+                }
                 moved = true;
                 takeDown(sim.machine(step.broker()), Fault.SITE_KILLED, micros);
             }
             default -> site.forEach(id -> takeDown(sim.machine(id), step.fault(), micros));
         }
+    }
+
+    /**
+     * The mover can have been the only replica of a partition in its former rack, and such a partition then takes no writes. The
+     * balancer stops with the faults, so the operator reassigns it afterwards.
+     */
+    private void spreadAgain() {
+        if (!sim.faultsGoOn()) {
+            Streams.stream(sim.controllers().newest().allTopics())
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(state -> state.replicas().stream()
+                                    .map(this::rackOf)
+                                    .distinct()
+                                    .count()
+                            == 1)
+                    .forEach(state -> sim.operator()
+                            .submit(new QuorumCommand.AlterReassignments(
+                                    List.of(new QuorumCommand.Reassignment(
+                                            state.id(), replicasFrom(0, sim.replicas()))),
+                                    false,
+                                    "operator")));
+        }
+        sim.queue().after(LOOK_MICROS, this::spreadAgain);
     }
 
     private void takeDown(Machine machine, Fault fault, long micros) {
