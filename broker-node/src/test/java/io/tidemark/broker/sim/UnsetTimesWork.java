@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 
 /**
@@ -65,24 +67,40 @@ final class UnsetTimesWork {
 
     /** Returns the offsets as a coordinator with that image lists them: by name, and without those of deleted topics. */
     List<CommittedOffsets.Group> groups(ClusterImage image) {
+        // A topic has this reader from its creation on. A survey from before its clients would outlive the short times
+        // here.
+        Set<PartitionId> all = new TreeSet<>();
+        image.allTopics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(state -> !Topic.isInternal(topic.name()))
+                        .forEach(state -> all.add(state.id())));
         List<CommittedOffsets.Group> groups = new ArrayList<>(List.of(
-                group("billing", "consumer", image, committed::get), group(RESTING, "classic", image, id -> 0)));
+                group("billing", "consumer", image, all, id -> committed.getOrDefault(id, 0L)),
+                group(RESTING, "classic", image, all, id -> 0)));
         for (QueueGroup queue : queues()) {
             groups.add(group(
-                    queue.name, "share", image, id -> sim.queues().states.stored.startOffset(queue.name, id)));
+                    queue.name,
+                    "share",
+                    image,
+                    committed.keySet(),
+                    id -> sim.queues().states.stored.startOffset(queue.name, id)));
         }
         return groups;
     }
 
     private CommittedOffsets.Group group(
-            String name, String type, ClusterImage image, ToLongFunction<PartitionId> offsets) {
+            String name,
+            String type,
+            ClusterImage image,
+            Set<PartitionId> partitions,
+            ToLongFunction<PartitionId> offsets) {
         return new CommittedOffsets.Group(
                 name,
                 type,
                 "Stable",
                 true,
                 true,
-                committed.keySet().stream()
+                partitions.stream()
                         .filter(id -> image.topic(id.topicId()) != null)
                         .map(id -> new CommittedOffsets.Offset(
                                 image.topic(id.topicId()).name(), id.partition(), offsets.applyAsLong(id), 0))
