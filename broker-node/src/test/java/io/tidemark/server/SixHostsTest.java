@@ -79,12 +79,16 @@ class SixHostsTest {
                 "--out",
                 tarball.toString());
         assertThat(dist.status()).as(dist.output()).isZero();
-        writeInventory();
+        // Each new machine records its classes, and all share the cores of this one. So the inventory grows in two
+        // steps.
+        writeInventory(1, 4, 5);
         for (int version = 1; version <= 3; version++) {
             Path earlier = Files.createDirectories(installation(4).resolve("earlier-" + version));
             assertThat(earlier.toFile().setLastModified(version * 1_000_000_000L))
                     .isTrue();
         }
+        succeeds("deploy", "--tarball", tarball.toString());
+        writeInventory(1, 2, 3, 4, 5, 6);
         Run deployed = succeeds("deploy", "--tarball", tarball.toString(), "--start");
         theUnitFits();
         nodesStartFromRecordedClasses(deployed.output());
@@ -241,12 +245,12 @@ class SixHostsTest {
                         .strip());
     }
 
-    private void writeInventory() throws IOException {
+    private void writeInventory(int... machines) throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add("host all user=root port=2222 java_home=" + System.getProperty("java.home"));
         lines.add("host all identity=" + directory.resolve("keys/operator") + " known_hosts="
                 + directory.resolve("keys/known_hosts"));
-        for (int n = 1; n <= 6; n++) {
+        for (int n : machines) {
             Path machine = directory.resolve("machine-" + n);
             lines.add("host 10.99.0." + n + " install=" + machine.resolve("install") + " data="
                     + machine.resolve("data"));

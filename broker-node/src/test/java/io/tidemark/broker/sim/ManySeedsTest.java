@@ -122,12 +122,12 @@ class ManySeedsTest {
         assertThat(seen).contains("an epoch is postponed");
     }
 
-    /** R5.26. */
+    /** R5.26. Work rarely meets a log without files, and any change shifts the seeds that do, so this takes a whole block. */
     @Test
     void logsThatServeBeforeTheyHaveFilesLoseNothing() {
         Set<String> seen = new TreeSet<>();
         long first = Schedule.Mode.STRICT.firstSeed;
-        for (long seed = first; seed < first + SEEDS_A_BLOCK / 4; seed++) {
+        for (long seed = first; seed < first + SEEDS_A_BLOCK; seed++) {
             Simulation simulation = errors.watch(seed);
             assertThat(simulation.run(0).breach())
                     .as("scripts/dev/sim.sh --seed %d", seed)
