@@ -214,18 +214,23 @@ final class JournalChecks {
         }
     }
 
+    private static boolean isDamaged(Volume volume) {
+        try (JournalContent content = read(volume)) {
+            return content.damage().isPresent();
+        }
+    }
+
     /** Loses a file of the journal of a stopped machine, or flips a bit in a frame that is not the last. */
     void damage(Volume volume, Chance choice) {
         Path folder = volume.root.resolve("journal");
         List<Runnable> flips = flipsOfEarlierFrames(volume, folder);
-        if (flips.isEmpty() || choice.oneIn(2)) {
+        // A second flip in a journal that no start has replaced could undo the first.
+        if (flips.isEmpty() || choice.oneIn(2) || isDamaged(volume)) {
             volume.disk.lose(choice.oneIn(4) ? folder : folder.resolve(choice.of(machine.names(folder))));
         } else {
             choice.of(flips).run();
-            try (JournalContent content = read(volume)) {
-                if (content.damage().isEmpty()) {
-                    breach("J8", "a damaged frame in " + folder + " passes for the torn end");
-                }
+            if (!isDamaged(volume)) {
+                breach("J8", "a damaged frame in " + folder + " passes for the torn end");
             }
         }
         journalHarmed = true;
