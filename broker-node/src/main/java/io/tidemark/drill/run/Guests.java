@@ -50,7 +50,10 @@ final class Guests {
         return id;
     }
 
-    /** Starts the guest in the rack of the first broker, and gives it a replica of each topic. The balancer would not: it rests after each restart. */
+    /**
+     * Starts the guest in the rack of the first broker, and gives it a replica of each topic. The balancer would not: it rests
+     * after each restart.
+     */
     void add(List<SoakTopic> topics) {
         site.enlist(id, cluster.brokers().first(), ClusterMaker.directories("broker-" + id, 2));
         SoakSite.insist("the start of broker " + id, tell, () -> cluster.query("start", Integer.toString(id), "--new"));
