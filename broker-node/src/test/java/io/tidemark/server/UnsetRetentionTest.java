@@ -34,6 +34,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -123,11 +124,22 @@ class UnsetRetentionTest {
         return Segment.baseOf(segment.getFileName().toString());
     }
 
+    /** A broker keeps small writes in memory for a moment (J13), and they date their file anew when they reach it. */
+    private static void awaitWritten(int broker, TopicPartition partition) {
+        eventually(() -> {
+            try (FileRecords last =
+                    FileRecords.open(segments(broker, partition).getLast().toFile(), false)) {
+                assertThat(last.batches()).anyMatch(batch -> batch.nextOffset() == RECORDS);
+            }
+        });
+    }
+
     /** Dates the segments that begin below an offset eight days back, the newest first: retention may delete at once. */
     private static void age(TopicPartition partition, long below, int... replicas) throws IOException {
         FileTime then = FileTime.from(Instant.now().minus(Duration.ofDays(8)));
         Map<Path, Long> files = new HashMap<>();
         for (int broker : replicas) {
+            awaitWritten(broker, partition);
             segments(broker, partition).forEach(file -> files.put(file, base(file)));
         }
         for (Path file : files.keySet().stream()

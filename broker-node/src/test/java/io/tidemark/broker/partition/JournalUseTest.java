@@ -3,6 +3,7 @@ package io.tidemark.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.directory.LogDirectory;
+import io.tidemark.broker.storage.log.Arrivals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,6 +91,24 @@ class JournalUseTest {
                 loop.written.stream().filter(file -> !isFrames(file)).toList();
         assertThat(writes).hasSizeBetween(1, 3);
         assertThat(loop.disk.size(writes.getFirst())).isEqualTo(host.sizeInBytes());
+    }
+
+    /** Otherwise retention would take a new record for as old as the file (G2.20). */
+    @Test
+    void writeThatIsOnlyInMemoryHasArrivedInItsSegment() throws IOException {
+        loop.disk.clock(() -> loop.nowMs);
+        PartitionHost host = written(1).getFirst();
+        loop.pass(1_000);
+        long lastCalmMs = loop.nowMs;
+        assertThat(new Arrivals(host.log(), host.highWatermark()).before(lastCalmMs))
+                .isOne();
+
+        loop.produce(host);
+        loop.turns(3);
+
+        assertThat(loop.answers).containsExactly("1");
+        assertThat(new Arrivals(host.log(), host.highWatermark()).before(lastCalmMs))
+                .isZero();
     }
 
     @Test

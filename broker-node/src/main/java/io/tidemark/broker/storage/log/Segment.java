@@ -124,6 +124,8 @@ public final class Segment {
 
     /** Blocking: the time at which the last record arrived here (G2.20), ms; Long.MAX_VALUE if the file is gone. */
     long arrivedMs() throws IOException {
+        // A write that is only in memory has not dated the file yet.
+        file.storeHeld();
         try {
             return disk.writtenMs(path);
         } catch (NoSuchFileException e) {
