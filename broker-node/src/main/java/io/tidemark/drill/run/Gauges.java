@@ -54,7 +54,7 @@ final class Gauges implements AutoCloseable {
                     Gauge.STORE_SIZE,
                     atMs,
                     objects.stream().mapToLong(Store.Entry::size).sum() / 1e6);
-        } catch (StoreException | InterruptedException e) {
+        } catch (StoreException e) {
             throw new DrillException("cannot take a sample: " + e.getMessage(), e);
         }
         List<File> onDisks = new ArrayList<>();

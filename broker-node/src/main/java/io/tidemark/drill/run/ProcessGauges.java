@@ -23,6 +23,9 @@ final class ProcessGauges {
      */
     static final String JVM_OPTIONS = "-XX:NativeMemoryTracking=summary -XX:MarkSweepDeadRatio=0";
 
+    /** A node that storms keep busy takes longer than a command would wait, and a curve without samples fails the soak. */
+    private static final int METRICS_PATIENCE_MS = 30_000;
+
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
     private static final Pattern DIRECT_KB = Pattern.compile(" Other \\(reserved=\\d+KB, committed=(\\d+)KB");
 
@@ -52,7 +55,7 @@ final class ProcessGauges {
      *
      * @param name of the files in the folder; a later sample with the same name replaces them
      */
-    void sample(String name, ObjDoubleConsumer<Gauge> values) throws InterruptedException {
+    void sample(String name, ObjDoubleConsumer<Gauge> values) {
         String[] threads = new File("/proc/" + pid + "/task").list();
         String[] files = new File("/proc/" + pid + "/fd").list();
         if (threads == null || files == null) {
@@ -61,7 +64,7 @@ final class ProcessGauges {
         values.accept(gauge("THREADS"), threads.length);
         values.accept(gauge("OPEN_FILES"), files.length);
         values.accept(gauge("RESIDENT"), Servers.residentMb(List.of(pid)));
-        HttpProbe.Reply metrics = HttpProbe.ask(List.of(healthPort), "/metrics").get(0);
+        HttpProbe.Reply metrics = HttpProbe.askOne(healthPort, "/metrics", METRICS_PATIENCE_MS);
         if (metrics.status() == 200) {
             values.accept(
                     gauge("SERIES"),
