@@ -71,7 +71,7 @@ final class SoakRun {
         this.seed = seed;
         this.lengthMs = lengthMs;
         this.journal = journal;
-        storms = new Storms(cluster.layout(), seed);
+        storms = new Storms(cluster.layout(), seed, !site.drill().cluster().optsOutOfSyncs());
         breaches = new Breaches(journal::tell);
         workload = new Workload(cluster.bootstrap(), seed, breaches, journal::tell);
     }
@@ -165,7 +165,7 @@ final class SoakRun {
     private void storm(SoakTroubles troubles) {
         while (rest(CALM_S)) {
             List<Blow> storm = storms.next();
-            int copies = Storms.destroysACopy(storm) ? 1 : 0;
+            int copies = storms.destroysACopy(storm) ? 1 : 0;
             oneCopy.acquireUninterruptibly(copies);
             if (!goesOn()) {
                 return;

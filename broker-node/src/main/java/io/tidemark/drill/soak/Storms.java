@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ public final class Storms {
             .toList();
 
     private final Layout layout;
+    private final Set<Trouble> destroyers;
     private final Random random;
     private final int witnessBroker;
     private final int witnessController;
@@ -41,8 +43,10 @@ public final class Storms {
      */
     public record Blow(Trouble trouble, int node, int afterMs, int forMs) {}
 
-    public Storms(Layout layout, long seed) {
+    /** @param synced true if the brokers acknowledge only records that a cut of power cannot take */
+    public Storms(Layout layout, long seed, boolean synced) {
         this.layout = layout;
+        destroyers = synced ? Set.of(Trouble.REPLACE_DISK) : Set.of(Trouble.REPLACE_DISK, Trouble.CUT_POWER_OF_BROKER);
         // The first draws of Random are alike for neighbouring seeds.
         random = new Random(new SplittableRandom(seed).nextLong());
         witnessBroker = anyOf(layout.brokers(), node -> true);
@@ -69,7 +73,7 @@ public final class Storms {
         List<Blow> storm = new ArrayList<>();
         for (int wanted = 2 + random.nextInt(3); storm.size() < wanted && !deck.isEmpty(); ) {
             int node = victim(deck.get(0).victim, storm);
-            if (node < 0 || deck.get(0).destroysACopy() && destroysACopy(storm)) {
+            if (node < 0 || destroyers.contains(deck.get(0)) && destroysACopy(storm)) {
                 break;
             }
             storm.add(blow(deck.remove(0), node));
@@ -91,8 +95,9 @@ public final class Storms {
         return new Blow(trouble, node, random.nextInt(SPREAD_MS), random.nextInt(SHORTEST_MS, LONGEST_MS));
     }
 
-    public static boolean destroysACopy(List<Blow> storm) {
-        return storm.stream().anyMatch(blow -> blow.trouble.destroysACopy());
+    /** True if a broker loses records. Each record has only two sure copies, so one such trouble comes at a time. */
+    public boolean destroysACopy(List<Blow> storm) {
+        return storm.stream().anyMatch(blow -> destroyers.contains(blow.trouble));
     }
 
     /** Returns -1 if the storm has no such node left. */

@@ -58,11 +58,6 @@ public enum Trouble {
         this.victim = victim;
     }
 
-    /** True if a broker loses records. Each record has only two sure copies, so one such trouble comes at a time. */
-    public boolean destroysACopy() {
-        return this == REPLACE_DISK || this == CUT_POWER_OF_BROKER;
-    }
-
     public String key() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -8,6 +8,7 @@ import io.tidemark.drill.soak.Trouble.Victim;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -18,7 +19,11 @@ class StormsTest {
     private static final Layout LAYOUT = new Layout(List.of(1, 2, 3), List.of(101, 102, 103), Map.of());
 
     private static List<List<Blow>> storms(long seed) {
-        return Stream.generate(new Storms(LAYOUT, seed)::next).limit(40).toList();
+        return storms(new Storms(LAYOUT, seed, true));
+    }
+
+    private static List<List<Blow>> storms(Storms storms) {
+        return Stream.generate(storms::next).limit(40).toList();
     }
 
     @Property(tries = 50)
@@ -38,7 +43,7 @@ class StormsTest {
 
     @Property(tries = 50)
     void noWitnessIsKilledAndNoBrokerHasAReasonToShutDown(@ForAll long seed) {
-        Storms witnesses = new Storms(LAYOUT, seed);
+        Storms witnesses = new Storms(LAYOUT, seed, true);
         for (List<Blow> storm : storms(seed)) {
             assertThat(storm).isNotEmpty();
             assertThat(storm)
@@ -52,26 +57,33 @@ class StormsTest {
         }
     }
 
-    /** A record has two sure copies, and a disk can only be filled or broken while it has power. */
+    /** A disk can only be filled or broken while it has power. */
     @Property(tries = 200)
-    void aCutOfPowerMeetsNoOtherLossAndNoTroubleOfItsDisks(@ForAll long seed) {
+    void aCutOfPowerMeetsNoTroubleOfItsDisks(@ForAll long seed) {
         for (List<Blow> storm : storms(seed)) {
-            List<Blow> cuts = storm.stream()
-                    .filter(blow -> blow.trouble() == Trouble.CUT_POWER_OF_BROKER)
-                    .toList();
-            for (Blow cut : cuts) {
-                assertThat(Storms.destroysACopy(storm)).isTrue();
-                assertThat(storm)
-                        .noneMatch(blow -> blow.trouble() == Trouble.REPLACE_DISK)
-                        .noneMatch(blow -> blow.trouble().victim == Victim.DISK && blow.node() == cut.node());
-            }
+            assertThat(storm)
+                    .filteredOn(blow ->
+                            blow.trouble() == Trouble.CUT_POWER_OF_BROKER || blow.trouble().victim == Victim.DISK)
+                    .extracting(Blow::node)
+                    .doesNotHaveDuplicates();
         }
+    }
+
+    /** A record has two sure copies, and a cut of power takes one of them unless it was synced. */
+    @Property
+    void aCutOfPowerMeetsAReplacedDiskOnlyIfRecordsAreSynced(@ForAll boolean synced) {
+        List<Trouble> both = List.of(Trouble.CUT_POWER_OF_BROKER, Trouble.REPLACE_DISK);
+        boolean met = LongStream.range(0, 50)
+                .mapToObj(seed -> storms(new Storms(LAYOUT, seed, synced)))
+                .flatMap(List::stream)
+                .anyMatch(storm -> storm.stream().map(Blow::trouble).toList().containsAll(both));
+        assertThat(met).isEqualTo(synced);
     }
 
     @Property(tries = 50)
     void aLongerSoakHasMoreBlackoutsAndNoneMeetsATroubleOfADisk(@ForAll long seed) {
         Map.of(5, 1, 120, 9, 1440, 10)
-                .forEach((minutes, count) -> assertThat(new Storms(LAYOUT, seed).blackouts(minutes * 60_000L))
+                .forEach((minutes, count) -> assertThat(new Storms(LAYOUT, seed, true).blackouts(minutes * 60_000L))
                         .hasSize(count)
                         .allSatisfy(storm -> assertThat(storm)
                                 .extracting(Blow::trouble)
