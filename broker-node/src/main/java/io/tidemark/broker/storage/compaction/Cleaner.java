@@ -3,15 +3,14 @@ package io.tidemark.broker.storage.compaction;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.io.DamagedLogException;
 import io.tidemark.broker.storage.io.LogChangedException;
-import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.NewSegment;
 import io.tidemark.broker.storage.log.RoundResult;
 import io.tidemark.broker.storage.log.SealedLog;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +70,9 @@ public final class Cleaner {
     private final DiskRoom room;
     private final RandomGenerator secrets;
     private final Pace pace = new Pace();
-    private final Map<LogName, Offer> due = new TreeMap<>();
+
+    /** The key is not the name of the log, which changes when its topic is deleted or restored. */
+    private final Map<Cleanable, Offer> due = new LinkedHashMap<>();
 
     /** The log that is being compacted, and its round; both null between two rounds. */
     private Offer chosen;
@@ -113,13 +114,13 @@ public final class Cleaner {
         if (chosen != null && chosen.partition == partition || failure != null && nowMs() < failure.retryAtMs()) {
             return;
         }
-        Offer earlier = due.remove(partition.name());
+        Offer earlier = due.remove(partition);
         long dueSince = earlier == null ? roundsBegun : earlier.dueSince;
         try {
             Backlog backlog = Backlog.of(log, wallMs);
             partition.status(partition.status().with(backlog));
             if (backlog.due()) {
-                due.put(partition.name(), new Offer(partition, log, backlog, dueSince));
+                due.put(partition, new Offer(partition, log, backlog, dueSince));
                 host.after(GATHER_NANOS, this::choose);
             }
         } catch (IOException | RuntimeException e) {
@@ -136,7 +137,7 @@ public final class Cleaner {
         dirtyBytes = due.values().stream()
                 .mapToLong(offer -> offer.backlog.dirtyBytes())
                 .sum();
-        due.remove(chosen.partition.name());
+        due.remove(chosen.partition);
         beganMs = nowMs();
         later(0, () -> {
             round = new Round(chosen.log, chosen.backlog, room, host.limits().tableBytes, secrets);

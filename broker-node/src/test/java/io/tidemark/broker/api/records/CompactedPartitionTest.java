@@ -82,13 +82,32 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
                 .isBetween(1, 3);
     }
 
+    /** The deletion of a topic renames its logs, and so does its restore. */
+    @Test
+    void logThatIsRenamedWhileItIsDueGetsOneRound() {
+        topic = configured("cleanup.policy", "compact", "internal.segment.bytes", "1", "flush.messages", "1");
+        write("a", "b", "c");
+        SealedLog allDirty = host().log().sealed(3);
+        List<Long> compactedTo = new ArrayList<>();
+        BusyLog renamed = new BusyLog(allDirty, compactedTo);
+        cleaner.offer(renamed, allDirty, WRITTEN_MS);
+        cleanerTasks.remove().run();
+
+        renamed.name = new LogName("deleted", 0);
+
+        assertThat(compactedAt(WRITTEN_MS)).isEqualTo(2);
+        assertThat(renamed.ended).isTrue();
+        assertThat(cleaner.busy()).isFalse();
+    }
+
     /** Offers another dirty log whenever its round ends, and notes how far the real partition is compacted by then. */
     private final class BusyLog implements Cleanable {
         static final int ROUNDS = 20;
 
         private final SealedLog log;
         private final List<Long> compactedTo;
-        private final LogName name;
+        private LogName name;
+        private boolean ended;
 
         BusyLog(SealedLog log, List<Long> compactedTo) {
             this.log = log;
@@ -116,6 +135,8 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
 
         @Override
         public void roundEnded(SealedLog began, RoundResult result, Runnable then) {
+            assertThat(ended).as("%s has had its round", name).isFalse();
+            ended = true;
             compactedTo.add(host().log().cleaned().firstDirty());
             if (compactedTo.size() < ROUNDS) {
                 cleaner.offer(new BusyLog(log, compactedTo), log, WRITTEN_MS);
