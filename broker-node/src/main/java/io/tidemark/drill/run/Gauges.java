@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Takes the samples of all gauges of a soak. One thread calls it. */
@@ -62,7 +64,11 @@ final class Gauges implements AutoCloseable {
                 .brokers()
                 .forEach(broker -> site.realDisks(broker).forEach(disk -> onDisks.addAll(Disks.below(disk))));
         add(Gauge.DISK_FILES, atMs, onDisks.size());
-        add(Gauge.DISK_SIZE, atMs, megabytes(onDisks));
+        // A journal shrinks and grows by more than the slack of the other files, and would hide their leaks.
+        Map<Boolean, List<File>> ofJournals = onDisks.stream()
+                .collect(Collectors.partitioningBy(file -> file.getName().endsWith(TornFrame.SUFFIX)));
+        add(Gauge.DISK_SIZE, atMs, megabytes(ofJournals.get(false)));
+        add(Gauge.JOURNAL_SIZE, atMs, megabytes(ofJournals.get(true)));
         add(
                 Gauge.BACKUP_SIZE,
                 atMs,

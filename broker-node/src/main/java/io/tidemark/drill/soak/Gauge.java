@@ -20,7 +20,9 @@ public enum Gauge {
     CONTROLLER_OPEN_FILES("files", 20, "a controller's open files and sockets"),
     CONTROLLER_SERIES("series", 40, "a controller's series on /metrics"),
     DISK_FILES("files", 400, "the files and folders on all brokers' disks"),
-    DISK_SIZE("MB", 16, "the size of the files on all brokers' disks"),
+    DISK_SIZE("MB", 16, "the size of the files on all brokers' disks, without the journals"),
+    /** A broker that restarts builds its journals anew. The slack is the limit of all six. */
+    JOURNAL_SIZE("MB", 160, "the size of the journals on all brokers' disks"),
     STORE_FILES("files", 80, "the files of the cold tier"),
     STORE_SIZE("MB", 2, "the size of the cold tier"),
     BACKUP_SIZE("MB", 10, "the size of the backups"),
