@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
@@ -87,13 +88,29 @@ final class Guests {
                 given.forEach(partition -> SoakSite.insist(
                         "the cancellation of the move of " + partition, tell, () -> admins.cancelMove(partition)));
             }
-            SoakSite.insist(
-                    "the retirement of broker " + id,
-                    tell,
-                    () -> Tool.output(cluster.command("retire", Integer.toString(id), "--wait")));
+            // A storm can keep the only broker down to which the replicas may go.
+            SoakSite.whileItProgresses(
+                    this::replicasLeft,
+                    () -> SoakSite.insist(
+                            "the retirement of broker " + id,
+                            tell,
+                            () -> Tool.output(cluster.command("retire", Integer.toString(id), "--wait"))));
         } finally {
             oneCopy.release(killed ? 1 : 0);
         }
         site.dismiss(id, disks);
+    }
+
+    /** Counts the guest's replicas in the topics that it was given. */
+    private long replicasLeft() {
+        List<String> topics = given.stream().map(TopicPartition::topic).toList();
+        AtomicLong left = new AtomicLong();
+        SoakSite.insist(
+                "the count of replicas",
+                _ -> {},
+                () -> left.set(admins.glance(topics).values().stream()
+                        .filter(view -> view.replicas().contains(id))
+                        .count()));
+        return left.get();
     }
 }

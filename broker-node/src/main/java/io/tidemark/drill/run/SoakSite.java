@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The secured cluster of a soak, with its store and its backups. Each node has a network of its own, and small disks
@@ -138,6 +139,26 @@ record SoakSite(
                 }
             }
             Waiting.seconds(RETRY_S);
+        }
+    }
+
+    /**
+     * Repeats a long command that has failed, as long as it has made progress. Throws the first failure without any.
+     *
+     * @param left measures the work that remains
+     */
+    static void whileItProgresses(LongSupplier left, Runnable command) {
+        for (long before = left.getAsLong(); ; ) {
+            try {
+                command.run();
+                return;
+            } catch (DrillException e) {
+                long after = left.getAsLong();
+                if (after >= before) {
+                    throw e;
+                }
+                before = after;
+            }
         }
     }
 
