@@ -71,10 +71,8 @@ record Decay(Simulation sim, Machine machine, Chance chance, Scrubber scrubber) 
 
     /** Returns the files of the log that have a flipped bit. */
     static List<Path> rotten(Machine machine, PartitionHost host) {
-        Path directory = machine.folder(host);
-        return machine.names(directory).stream()
-                .filter(name -> name.endsWith(".log"))
-                .map(Machine.ROOT.resolve(directory)::resolve)
+        return machine.segments(machine.folder(host)).stream()
+                .map(Machine.ROOT::resolve)
                 .filter(machine.disk()::isRotten)
                 .toList();
     }

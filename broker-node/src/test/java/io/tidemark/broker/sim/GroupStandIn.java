@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.compress.Compression;
@@ -198,12 +197,9 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
         Map<String, Integer> committed = new TreeMap<>();
         Map<Long, Map<String, Integer>> pending = new HashMap<>();
         Path directory = machine.folder(machine.process().host(partition));
-        for (String file : new TreeSet<>(machine.names(directory))) {
-            if (!file.endsWith(".log")) {
-                continue;
-            }
-            for (RecordBatch batch : MemoryRecords.readableRecords(machine.file(directory.resolve(file)))
-                    .batches()) {
+        for (Path file : machine.segments(directory)) {
+            for (RecordBatch batch :
+                    MemoryRecords.readableRecords(machine.file(file)).batches()) {
                 for (Record record : batch) {
                     if (batch.isControlBatch()) {
                         Map<String, Integer> ended = pending.remove(batch.producerId());

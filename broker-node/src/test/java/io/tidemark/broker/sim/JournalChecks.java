@@ -92,11 +92,8 @@ final class JournalChecks {
     /** The end of a process can interrupt a write of several batches. The file then has some that the log does not count yet. */
     private long written(PartitionHost host) {
         long end = host.log().logEndOffset();
-        Path folder = Machine.ROOT.resolve(machine.folder(host));
-        if (machine.names(folder).stream()
-                .filter(name -> name.endsWith(".log"))
-                .map(folder::resolve)
-                .anyMatch(file -> file.equals(interrupted))) {
+        if (interrupted != null
+                && machine.segments(Machine.ROOT.resolve(machine.folder(host))).contains(interrupted)) {
             for (RecordBatch batch :
                     MemoryRecords.readableRecords(machine.stored(interrupted)).batches()) {
                 end = Math.max(end, batch.nextOffset());

@@ -278,10 +278,8 @@ public final class Machine {
                 // Nothing could show the loss before the copy is complete.
                 continue;
             }
-            names(Path.of(name)).stream()
-                    .filter(file -> file.endsWith(".log"))
+            segments(Path.of(name)).stream()
                     .max(Comparator.naturalOrder())
-                    .map(file -> Path.of(name, file))
                     .filter(file -> file(file).remaining() > BATCH_PREFIX)
                     .ifPresent(logs::add);
         }
@@ -433,6 +431,15 @@ public final class Machine {
         } catch (IOException e) {
             return List.of();
         }
+    }
+
+    /** Returns the segment files in a folder, oldest first. */
+    List<Path> segments(Path folder) {
+        return names(folder).stream()
+                .filter(name -> name.endsWith(Segment.SUFFIX))
+                .sorted()
+                .map(folder::resolve)
+                .toList();
     }
 
     /** Returns the folder of a log, which follows the name of its topic a little later. */

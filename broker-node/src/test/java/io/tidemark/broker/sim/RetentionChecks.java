@@ -81,13 +81,10 @@ record RetentionChecks(Simulation sim) {
         if (!sim.compacts(host.name().topic())) {
             return 0;
         }
-        Path folder = machine.folder(host);
         long grown = 0;
-        for (String name : machine.names(folder).stream()
-                .filter(file -> file.endsWith(".log"))
-                .toList()) {
-            for (RecordBatch batch : MemoryRecords.readableRecords(machine.file(folder.resolve(name)))
-                    .batches()) {
+        for (Path file : machine.segments(machine.folder(host))) {
+            for (RecordBatch batch :
+                    MemoryRecords.readableRecords(machine.file(file)).batches()) {
                 if (batch.baseOffset() >= logStart && batch.deleteHorizonMs().isPresent()) {
                     long written =
                             history.bytesWrittenFrom(batch.baseOffset()) - history.bytesWrittenFrom(batch.nextOffset());

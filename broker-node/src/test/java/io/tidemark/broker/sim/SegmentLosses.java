@@ -54,11 +54,7 @@ final class SegmentLosses {
     }
 
     private List<Path> candidates(Path folder, String place) {
-        List<Path> all = machine.names(folder).stream()
-                .filter(name -> name.endsWith(".log"))
-                .sorted()
-                .map(folder::resolve)
-                .toList();
+        List<Path> all = machine.segments(folder);
         int count = all.size();
         return switch (place) {
             case "first" -> count < 2 ? List.of() : all.subList(0, 1);

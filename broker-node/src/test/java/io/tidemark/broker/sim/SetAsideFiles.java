@@ -42,9 +42,7 @@ final class SetAsideFiles {
             if (KeptFolders.isOf(id, name, "-unknown")) {
                 Path folder = root.resolve(name);
                 directories.add("broker " + machine.id() + " " + folder);
-                machine.names(folder).stream()
-                        .filter(file -> file.endsWith(".log"))
-                        .forEach(file -> read(wholeBatches(machine.file(folder.resolve(file)))));
+                machine.segments(folder).forEach(file -> read(wholeBatches(machine.file(file))));
             }
         }
     }

@@ -33,12 +33,7 @@ record StoredLog(Machine machine, List<Path> segments) {
                         .findFirst();
         return new StoredLog(
                 machine,
-                folder.stream()
-                        .flatMap(path -> machine.names(path).stream()
-                                .filter(name -> name.endsWith(".log"))
-                                .sorted()
-                                .map(path::resolve))
-                        .toList());
+                folder.stream().flatMap(path -> machine.segments(path).stream()).toList());
     }
 
     private static boolean isSound(Machine machine, Volume volume) {

@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.metadata.TierPointer;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,11 +61,8 @@ record StoredRecord(
     }
 
     private static List<StoredRecord> ofSegments(Machine machine, PartitionHost host) {
-        Path folder = machine.folder(host);
-        return machine.names(folder).stream()
-                .filter(name -> name.endsWith(".log"))
-                .sorted()
-                .flatMap(name -> of(machine.file(folder.resolve(name))).stream())
+        return machine.segments(machine.folder(host)).stream()
+                .flatMap(file -> of(machine.file(file)).stream())
                 .toList();
     }
 

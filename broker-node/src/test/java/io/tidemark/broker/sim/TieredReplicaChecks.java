@@ -5,6 +5,7 @@ import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.ProducerState;
+import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -68,10 +69,8 @@ final class TieredReplicaChecks {
 
     /** Returns what the replica has yet to upload or delete, or null. */
     String unfinished(Machine machine, PartitionHost host, TierPointer pointer, boolean uploads) {
-        List<Long> segments = machine.names(machine.folder(host)).stream()
-                .filter(name -> name.endsWith(".log"))
-                .map(name -> Long.parseLong(name.replace(".log", "")))
-                .sorted()
+        List<Long> segments = machine.segments(machine.folder(host)).stream()
+                .map(file -> Segment.baseOf(file.getFileName().toString()))
                 .toList();
         Replica replica = host.replica();
         if (!host.pointer().equals(pointer) || replica.logStart() < pointer.remoteStart() || segments.isEmpty()) {
