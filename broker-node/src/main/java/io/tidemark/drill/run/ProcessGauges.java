@@ -11,9 +11,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ObjDoubleConsumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Measures the process of one witness from outside: by /proc, by its health port, and with the JDK's jcmd. */
 final class ProcessGauges {
@@ -26,6 +29,8 @@ final class ProcessGauges {
     /** A node that storms keep busy takes longer than a command would wait, and a curve without samples fails the soak. */
     private static final int METRICS_PATIENCE_MS = 30_000;
 
+    private static final int SCRAPES = 3;
+    private static final Pattern BLOCKED_LOOPS = Pattern.compile("_deadthreadcount\\{[^}]*} [1-9]");
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
     private static final Pattern DIRECT_KB = Pattern.compile(" Other \\(reserved=\\d+KB, committed=(\\d+)KB");
 
@@ -64,13 +69,15 @@ final class ProcessGauges {
         values.accept(gauge("THREADS"), threads.length);
         values.accept(gauge("OPEN_FILES"), files.length);
         values.accept(gauge("RESIDENT"), Servers.residentMb(List.of(pid)));
-        HttpProbe.Reply metrics = HttpProbe.askOne(healthPort, "/metrics", METRICS_PATIENCE_MS);
-        if (metrics.status() == 200) {
-            values.accept(
-                    gauge("SERIES"),
-                    metrics.body().lines().filter(line -> !line.startsWith("#")).count());
-            keep(name + ".metrics", metrics.body());
-        }
+        wholeMetrics(() -> HttpProbe.askOne(healthPort, "/metrics", METRICS_PATIENCE_MS))
+                .ifPresent(metrics -> {
+                    values.accept(
+                            gauge("SERIES"),
+                            metrics.lines()
+                                    .filter(line -> !line.startsWith("#"))
+                                    .count());
+                    keep(name + ".metrics", metrics);
+                });
         // The histogram of classes begins with a full collection.
         Path commands = keep("jcmd", "GC.class_histogram\nVM.native_memory summary\n");
         String memory = Tool.run(Tool.apart(
@@ -83,6 +90,16 @@ final class ProcessGauges {
             values.accept(gauge("DIRECT"), Long.parseLong(direct.group(1)) * 1024 / 1e6);
             keep(name + ".memory", memory);
         }
+    }
+
+    /** A broker with a blocked event loop leaves out the series of all partitions, so it is asked again. */
+    static Optional<String> wholeMetrics(Supplier<HttpProbe.Reply> scrape) {
+        return Stream.generate(scrape)
+                .limit(SCRAPES)
+                .takeWhile(reply -> reply.status() == 200)
+                .map(HttpProbe.Reply::body)
+                .filter(body -> !BLOCKED_LOOPS.matcher(body).find())
+                .findFirst();
     }
 
     private Gauge gauge(String kind) {

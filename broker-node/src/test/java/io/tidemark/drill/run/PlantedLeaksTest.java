@@ -105,10 +105,10 @@ class PlantedLeaksTest {
         assertThat(drill.exitValue()).as(Files.readString(output)).isOne();
         JsonNode report =
                 new ObjectMapper().readTree(directory.resolve("everything.json").toFile());
-        assertThat(PLANTED)
-                .as(Files.readString(output))
-                .allMatch(curve ->
-                        report.path("curves").path(curve).path("trend").asText().equals("leaks"));
+        assertThat(PLANTED).as(Files.readString(output)).allSatisfy(name -> {
+            JsonNode curve = report.path("curves").path(name);
+            assertThat(curve.path("trend").asText()).as("%s: %s", name, curve).isEqualTo("leaks");
+        });
         assertThat(report.path("measures").findValuesAsText("value"))
                 .as(Files.readString(output))
                 .containsOnly("0");
