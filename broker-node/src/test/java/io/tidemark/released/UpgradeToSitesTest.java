@@ -65,7 +65,8 @@ class UpgradeToSitesTest {
                 cluster.succeeds("roll");
                 write(producer);
                 assertThat(cluster.run("metadata-log.sh", "dump").output()).doesNotContain("WaiveRacks");
-                assertThat(fails(cluster, "safe-to-stop 3 4")).contains("min.insync.racks is 2");
+                assertThat(cluster.succeeds("safe-to-stop 3 4").output())
+                        .contains("no record is lost; writes pause for about 14 s in 2 of 2 partitions");
 
                 for (int node : List.of(3, 4, 102)) {
                     cluster.succeeds("kill " + node);
