@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.docs.ScratchTree;
 import io.tidemark.server.ProcessCluster.Run;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,14 +21,7 @@ class ComparisonScriptTest {
 
     @BeforeEach
     void copyTheScript() throws Exception {
-        shell = new ScratchTree(tree);
-        Path script = Files.createDirectory(tree.resolve("scripts/dev")).resolve("bench.sh");
-        Files.copy(ScratchTree.ROOT.resolve("scripts/dev/bench.sh"), script);
-        for (String module : List.of("broker-node", "metadata-quorum")) {
-            Files.createSymbolicLink(
-                    Files.createDirectories(tree.resolve(module)).resolve("src"),
-                    ScratchTree.ROOT.resolve(module + "/src"));
-        }
+        shell = BenchmarkTree.in(tree);
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.docs.ScratchTree;
 import io.tidemark.server.ProcessCluster.Run;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,12 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MirrorWorkTest {
     @Test
     void mirrorCopiesAllBytesAndItsSpeedIsReported(@TempDir Path tree) throws Exception {
-        ScratchTree shell = new ScratchTree(tree);
-        Path script = Files.createDirectory(tree.resolve("scripts/dev")).resolve("bench.sh");
-        Files.copy(ScratchTree.ROOT.resolve("scripts/dev/bench.sh"), script);
-        Files.createSymbolicLink(
-                Files.createDirectories(tree.resolve("broker-node")).resolve("src"),
-                ScratchTree.ROOT.resolve("broker-node/src"));
+        ScratchTree shell = BenchmarkTree.in(tree);
 
         Run run = shell.run("scripts/dev/bench.sh --only mirror --target tidemark --quick --memory 0 --data clusters");
 
