@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("core")
+@Tag("cluster")
 class ProcessGaugesTest {
     private static final String BLOCKED = "kafka_server_replicafetchermanager_deadthreadcount{clientId=\"Replica\"} ";
 
