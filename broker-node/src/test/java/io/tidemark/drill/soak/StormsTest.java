@@ -69,6 +69,17 @@ class StormsTest {
         }
     }
 
+    @Property(tries = 200)
+    void withoutSyncsACutOfPowerDestroysACopyAndMeetsNoOtherLoss(@ForAll long seed) {
+        Storms unsynced = new Storms(LAYOUT, seed, false);
+        for (List<Blow> storm : storms(unsynced)) {
+            if (storm.stream().anyMatch(blow -> blow.trouble() == Trouble.CUT_POWER_OF_BROKER)) {
+                assertThat(unsynced.destroysACopy(storm)).isTrue();
+                assertThat(storm).noneMatch(blow -> blow.trouble() == Trouble.REPLACE_DISK);
+            }
+        }
+    }
+
     /** A record has two sure copies, and a cut of power takes one of them unless it was synced. */
     @Property
     void aCutOfPowerMeetsAReplacedDiskOnlyIfRecordsAreSynced(@ForAll boolean synced) {
