@@ -15,8 +15,10 @@ import io.tidemark.node.MonoClock;
 import io.tidemark.node.Threads;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -72,6 +74,8 @@ final class RecordFollower implements AutoCloseable {
 
     private long knownQuorum = QuorumQuery.Poll.ANY_QUORUM;
     private int failures;
+    /** The controllers whose failure was logged since the last news. Without a majority, each fails several times a second. */
+    private final Set<Integer> named = new HashSet<>();
 
     RecordFollower(LinkSettings settings, LeaderGuess leader, ImageCheck check, MetadataListener listener) {
         this.check = check;
@@ -215,6 +219,7 @@ final class RecordFollower implements AutoCloseable {
         MonoTime now = MonoClock.SYSTEM.now();
         if (news) {
             lastNews = now;
+            named.clear();
         } else if (now.since(lastNews) > STALE_AFTER_MS) {
             LOG.info(
                     "controller {} has sent no new metadata for {} ms, trying another one",
@@ -294,12 +299,13 @@ final class RecordFollower implements AutoCloseable {
 
     private void failed(QuorumVoter from, Throwable problem) {
         failures++;
-        if (failures == 1 || failures % 100 == 0) {
+        boolean lasting = failures % 100 == 0;
+        if (named.add(from.id()) || lasting) {
             LOG.info(
                     "controller {} does not send metadata ({}), trying another one{}",
                     from,
                     problem.toString(),
-                    failures == 1 ? "" : ". If all controllers have new addresses, restart this broker with them");
+                    lasting ? ". If all controllers have new addresses, restart this broker with them" : "");
         }
         nextController();
         // Try the other controllers without delay, then slow down.

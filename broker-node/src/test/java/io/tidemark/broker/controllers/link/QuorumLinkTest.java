@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.tidemark.broker.controllers.QuorumPort.OutcomeUnknownException;
+import io.tidemark.broker.net.LogLines;
 import io.tidemark.config.HistoryConfig;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.model.MonoTime;
@@ -40,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import org.apache.logging.log4j.Level;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -323,6 +325,28 @@ class QuorumLinkTest {
                 .until(() -> answers.size() > before + 3);
         assertThat(answers.getLast().term()).isEqualTo(quorum.leader().status().term());
         assertThat(recorder.problems).isEmpty();
+    }
+
+    /** Without a majority, the feed asks all controllers in turn, several times a second. */
+    @Test
+    void deadControllerIsLoggedOnceWhileNoMetadataComes() {
+        start(QuorumHarness.RPC);
+        Recorder recorder = new Recorder();
+        link.follow(recorder);
+        long first = quorum.order(ALLOCATE).index();
+        Awaitility.await("the first entry").atMost(PATIENCE).until(() -> recorder.image.index() >= first);
+        try (LogLines log = new LogLines(Level.INFO)) {
+            quorum.kill(101);
+            quorum.kill(102);
+            Awaitility.await("a long time without news")
+                    .atMost(PATIENCE)
+                    .until(() -> log.all().stream().anyMatch(line -> line.contains("has sent no new metadata")));
+
+            // A last entry can come between the two kills.
+            assertThat(log.all())
+                    .filteredOn(line -> line.contains("does not send metadata"))
+                    .hasSizeBetween(2, 3);
+        }
     }
 
     @Test
