@@ -42,6 +42,7 @@ final class DiskWiring implements Part {
                         broker.epoch(),
                         broker.image(),
                         quorum.link(),
+                        quorum.lease(),
                         partitions,
                         threads.isrChanges(),
                         MonoClock.SYSTEM,

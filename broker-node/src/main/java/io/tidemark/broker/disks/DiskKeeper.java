@@ -2,6 +2,7 @@ package io.tidemark.broker.disks;
 
 import com.google.common.collect.Maps;
 import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -66,6 +67,7 @@ public final class DiskKeeper {
      * The keeper's access to the rest of the broker, or to the simulation.
      *
      * @param newest returns an image that no loop is ahead of
+     * @param lease runs while the controllers count this broker as being in service
      * @param thread runs one task at a time, and never waits for a disk
      * @param unassigned returns how to remove a log that the metadata does not assign to this broker
      * @param fatal receives the reason when the broker cannot continue
@@ -75,6 +77,7 @@ public final class DiskKeeper {
             LongSupplier epoch,
             Supplier<ClusterImage> newest,
             QuorumPort quorum,
+            LeaderLease lease,
             Partitions partitions,
             Executor thread,
             MonoClock clock,
@@ -122,7 +125,11 @@ public final class DiskKeeper {
     private long revision;
     /** Counts the moves that were begun, to give each attempt its own folder names. */
     private long attempts;
-    /** The time for which the metadata has lacked the failure of a directory, counted in ticks. */
+    /**
+     * The time for which the metadata has lacked the failure of a directory, counted in ticks. It rests while the lease does not
+     * run. The broker is then fenced already, or no controller could elect other leaders, so its end would only take the sound
+     * disks out of service too.
+     */
     private long unreportedMs;
     /** Before this time of the monotonic clock, the keeper orders no move of its own. */
     private long evenFromMs = Long.MIN_VALUE;
@@ -163,7 +170,11 @@ public final class DiskKeeper {
     public void tick() {
         ports.thread.execute(() -> {
             List<LogDirectory> unreported = states.unreported(states.look());
-            unreportedMs = unreported.isEmpty() ? 0 : unreportedMs + TICK_MS;
+            if (unreported.isEmpty()) {
+                unreportedMs = 0;
+            } else if (ports.lease.runs(ports.clock.now())) {
+                unreportedMs += TICK_MS;
+            }
             if (unreportedMs > config.failureTimeoutMs() + TICK_MS) {
                 end(unreported.get(0), "the controllers could not be told within " + DiskConfig.FAILURE_TIMEOUT);
             }

@@ -504,7 +504,7 @@ public final class Process {
             holds = new SimHolds(sim, this, partitions, chance.fork());
         }
         if (drives != null) {
-            drives.keep(quorum, partitions, chance);
+            drives.keep(quorum, lease, partitions, chance);
         }
         listening = true;
     }

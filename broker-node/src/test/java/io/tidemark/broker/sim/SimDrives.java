@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.disks.DiskKeeper;
 import io.tidemark.broker.disks.DiskOrders;
 import io.tidemark.broker.partition.PartitionHost;
@@ -61,7 +62,7 @@ final class SimDrives {
         }
     }
 
-    void keep(QuorumPort quorum, Partitions partitions, Chance chance) {
+    void keep(QuorumPort quorum, LeaderLease lease, Partitions partitions, Chance chance) {
         DiskConfig config = new DiskConfig(
                 all.stream().map(SimDrive::path).toList(),
                 Machine.ROOT,
@@ -76,6 +77,7 @@ final class SimDrives {
                         process::brokerEpoch,
                         process::image,
                         quorum,
+                        lease,
                         partitions,
                         task -> sim.queue().after(100, () -> process.run(task, null)),
                         sim.queue()::mono,
