@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.RetriableException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -75,6 +76,15 @@ public final class Retire extends ClientCommand {
             checkOthers(before);
             return;
         }
+        if (await && before.broker(id).isEmpty()) {
+            // An earlier run may have ended after the unregistration.
+            Optional<Inventory> inventory = inventory(cluster);
+            Optional<Inventory.Broker> listed = listedIn(inventory);
+            if (listed.isPresent() && !listed.get().running()) {
+                finish(cluster, inventory, listed);
+                return;
+            }
+        }
         before.retirementWarning(id)
                 .filter(_ -> !cancel)
                 .ifPresent(warning -> terminal.note("warning: " + warning + "; --cancel ends the retirement"));
@@ -95,14 +105,27 @@ public final class Retire extends ClientCommand {
                         + Text.count(broker.replicas(), "replica") + "; that goes on after Ctrl-C"));
         waitUntilEmpty(calls, /* mayRun= */ true);
         Optional<Inventory> inventory = inventory(cluster);
-        Optional<Inventory.Broker> listed =
-                inventory.isEmpty() ? Optional.empty() : inventory.get().broker(id);
+        Optional<Inventory.Broker> listed = listedIn(inventory);
         if (listed.isPresent() && listed.get().running()) {
             inventory.get().stop(listed.get());
         }
         // A broker on an unreachable machine may still run, so the controllers must miss it too.
         waitUntilEmpty(calls, /* mayRun= */ false);
-        cluster.await(cluster.admin.unregisterBroker(id).all());
+        finish(cluster, inventory, listed);
+    }
+
+    private Optional<Inventory.Broker> listedIn(Optional<Inventory> inventory) throws IOException {
+        return inventory.isEmpty() ? Optional.empty() : inventory.get().broker(id);
+    }
+
+    /** Takes the empty and stopped broker out of the cluster, and out of the inventory that lists it. */
+    private void finish(Cluster cluster, Optional<Inventory> inventory, Optional<Inventory.Broker> listed)
+            throws IOException {
+        try {
+            cluster.await(cluster.admin.unregisterBroker(id).all());
+        } catch (BrokerIdNotRegisteredException _) {
+            // An earlier request has taken effect, and its answer was lost.
+        }
         print(Table.object("broker", id, "state", "retired"), List.of("broker " + id + " is retired and unregistered"));
         if (listed.isPresent()) {
             inventory.get().markRetired(listed.get());

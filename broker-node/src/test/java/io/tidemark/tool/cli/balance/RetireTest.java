@@ -62,6 +62,18 @@ class RetireTest {
         assertThat(inventory).content().doesNotContain("# retired: " + dead);
     }
 
+    /** The command can end, or lose the answer, when the controllers have just unregistered the broker. */
+    @Test
+    void repeatedCommandFinishesARetirementThatLacksOnlyTheInventory() throws Exception {
+        tidemark(0, "cluster kill 3");
+        tidemark(0, "kafka cluster unregister --id 3");
+        assertThat(tidemark(1, "retire 3")).contains("broker 3 is not registered");
+
+        assertThat(tidemark(0, "retire 3 --wait")).contains("broker 3 is retired and unregistered");
+
+        assertThat(inventory).content().contains("# retired: 3");
+    }
+
     @Test
     void inventoryIsRecognizedUnderAnotherAddressOnlyByItsClusterId() throws Exception {
         String alias = " -X bootstrap.servers=$(scripts/tidemark cluster bootstrap | sed s/127.0.0.1/localhost/g)";
