@@ -222,31 +222,36 @@ final class SoakRun {
 
     private void strike(SoakTroubles troubles, Blow blow) {
         Waiting.seconds(blow.afterMs() / 1e3);
-        trouble(blow.trouble(), blow.node(), () -> troubles.suffer(blow));
-    }
-
-    private void host(Guests guests, GuestControllers controllers) {
-        for (int restS = GUEST_S / 2; rest(restS); restS = 2 * GUEST_S) {
-            int id = guests.next();
-            trouble(Trouble.ADD_BROKER, id, () -> guests.add(workload.topics()));
-            int controller = controllers.next();
-            trouble(Trouble.ADD_CONTROLLER, controller, controllers::add);
-            rest(GUEST_S);
-            trouble(Trouble.REMOVE_CONTROLLER, controller, controllers::remove);
-            trouble(Trouble.RETIRE_BROKER, id, guests::retire);
+        if (!trouble(blow.trouble(), blow.node(), () -> troubles.suffer(blow))) {
+            abandoned = true;
         }
     }
 
-    private void trouble(Trouble trouble, int node, Runnable work) {
+    /** No guest comes after one that has failed. The storms go on for as long as the cluster recovers from them. */
+    private void host(Guests guests, GuestControllers controllers) {
+        boolean well = true;
+        for (int restS = GUEST_S / 2; well && rest(restS); restS = 2 * GUEST_S) {
+            int id = guests.next();
+            well &= trouble(Trouble.ADD_BROKER, id, () -> guests.add(workload.topics()));
+            int controller = controllers.next();
+            well &= trouble(Trouble.ADD_CONTROLLER, controller, controllers::add);
+            rest(GUEST_S);
+            well &= trouble(Trouble.REMOVE_CONTROLLER, controller, controllers::remove);
+            well &= trouble(Trouble.RETIRE_BROKER, id, guests::retire);
+        }
+    }
+
+    /** Returns false after a breach. */
+    private boolean trouble(Trouble trouble, int node, Runnable work) {
         String words = trouble.key() + (node == 0 ? "" : " " + node);
         long fromMs = System.currentTimeMillis();
         journal.tell(words);
-        if (attempt(Breach.STALLED, work)) {
+        boolean done = attempt(Breach.STALLED, work);
+        if (done) {
             journal.tell(words + " is over");
-        } else {
-            abandoned = true;
         }
         spans.add(new Trouble.Span(trouble, words, fromMs, System.currentTimeMillis()));
+        return done;
     }
 
     /** Returns the number of records in the restored cluster. */
