@@ -204,6 +204,24 @@ class IdempotentProducerTest {
         }
     }
 
+    /** The client misses the answer to its retry too, and has sent later batches behind that retry (R5.37). */
+    @Test
+    void aLeaderRecognizesASecondRetryThatIsFarBehind() throws Exception {
+        start(1, 1, Map.of());
+        try (BrokerCluster _ = cluster) {
+            Answer missed = new Answer(Errors.NONE, 0);
+            assertThat(raw(77, 0, 0)).isEqualTo(missed);
+            for (int sequence = 1; sequence <= 30; sequence++) {
+                assertThat(raw(77, 0, sequence)).isEqualTo(new Answer(Errors.NONE, sequence));
+                if (sequence >= 4) {
+                    assertThat(raw(77, 0, 0)).as("behind %d", sequence).isEqualTo(missed);
+                }
+            }
+
+            assertThat(read()).hasSize(31);
+        }
+    }
+
     /** R5.30 to R5.34: also at a leader that knows of it only what it has replicated. */
     @Test
     void aHigherEpochStartsAnewAndShutsTheOlderOneOut() throws Exception {

@@ -116,6 +116,9 @@ class Append extends Work {
         if (verdict == null) {
             return null;
         }
+        if (verdict instanceof ProducerVerdict.Duplicate retry) {
+            partition.log().producers().noteRetry(header.producerId(), retry);
+        }
         if (header.hasProducerId()
                 && !(verdict instanceof ProducerVerdict.Duplicate)
                 && partition.replica().awaitsBatches(partition.log().skippedByProducers())) {

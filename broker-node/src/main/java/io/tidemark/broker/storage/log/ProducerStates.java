@@ -189,6 +189,15 @@ public final class ProducerStates {
         return null;
     }
 
+    /** R5.37: keeps the batch that a client has repeated known beyond the last five. */
+    public void noteRetry(long producerId, ProducerVerdict.Duplicate retry) {
+        for (ProducerState.Batch batch : get(producerId).batches()) {
+            if (batch.lastOffset() == retry.lastOffset()) {
+                stranded.keep(producerId, List.of(batch));
+            }
+        }
+    }
+
     /** Updates the states for an appended data batch. */
     public void append(BatchHeader header) {
         Check.that(!header.isControl(), "a control batch is appended with its marker");

@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Remembers each producer's last batches from before a change of the leader, for some minutes (R5.37).
+ * Remembers each producer's last batches from before a change of the leader, and those that it has retried, for some minutes
+ * (R5.37).
  *
  * <p>The Java client limits its requests in flight for each connection, not for each partition. While it waits for the
  * answer of a leader that is paused or cut off, it sends any number of later batches to the new one. Its retry then finds
  * that the five batches of {@link ProducerState} have moved on, and would be refused until it expires, although the log
- * has it. No snapshot stores these batches.
+ * has it. The client also sends later batches behind a retry, so the same happens if that retry times out too. No snapshot
+ * stores these batches.
  */
 final class StrandedBatches {
     /** Enough for four changes of the leader within one wait. */
@@ -44,14 +46,16 @@ final class StrandedBatches {
                 byId.remove(header.producerId());
             }
         } else if (before.endsBelow(epochStart)) {
-            byId = byId == null ? new HashMap<>() : byId;
-            Kept earlier = byId.get(header.producerId());
-            List<Batch> all = new ArrayList<>(earlier == null ? List.of() : earlier.batches);
-            all.removeAll(before.batches());
-            all.addAll(before.batches());
-            List<Batch> newest = List.copyOf(all.subList(Math.max(0, all.size() - MOST), all.size()));
-            byId.put(header.producerId(), new Kept(newest, -1));
+            keep(header.producerId(), before.batches());
         }
+    }
+
+    void keep(long producerId, List<Batch> batches) {
+        byId = byId == null ? new HashMap<>() : byId;
+        List<Batch> all = new ArrayList<>(of(producerId));
+        all.removeAll(batches);
+        all.addAll(batches);
+        byId.put(producerId, new Kept(List.copyOf(all.subList(Math.max(0, all.size() - MOST), all.size())), -1));
     }
 
     /** Returns the batches of the producer's present epoch. */
