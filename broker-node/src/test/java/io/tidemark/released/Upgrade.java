@@ -56,7 +56,11 @@ final class Upgrade implements AutoCloseable {
     private void restart(int machine, Script script) throws Exception {
         List<Callable<Object>> restarts = List.of(machine, 100 + machine).stream()
                 .<Callable<Object>>map(node -> () -> {
-                    cluster.succeeds("stop " + node + " --force");
+                    ProcessCluster.Run stop = cluster.cluster("stop " + node + " --force");
+                    if (stop.status() != 0) {
+                        throw new AssertionError(
+                                stop.output() + cluster.cluster("logs " + node).output());
+                    }
                     return script.succeeds("start " + node);
                 })
                 .toList();

@@ -3,6 +3,7 @@ package io.tidemark.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.server.ProcessCluster;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
@@ -25,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The last release runs a secured cluster whose plain, transactional and compacted records go to a cold tier. It makes a
- * backup, and a twin mirrors the cluster over TLS. Both clusters are upgraded while the clients write. In the end the twin
- * takes over, and a new cluster restores the release's backup.
+ * The last release runs a secured cluster in three racks, whose plain, transactional and compacted records go to a cold tier.
+ * It makes a backup, and a twin mirrors the cluster over TLS. While the clients write, both clusters are upgraded, go back, and
+ * are upgraded again. In the end the twin takes over, and a new cluster restores the release's backup.
  */
 @Tag("long")
 class UpgradeWithAllFeaturesTest {
@@ -38,12 +39,12 @@ class UpgradeWithAllFeaturesTest {
     Path data;
 
     @Test
-    void transactionsCompactionTlsTierMirrorAndBackupOutlastTheUpgrade() throws Exception {
+    void allFeaturesOutlastTheUpgradeAndTheWayBack() throws Exception {
         Release release = Release.require(Release.LAST, data);
         Path backups = data.resolve("backups");
         Path folder = Files.createDirectory(data.resolve("east"));
         UpgradeLoad.Promises backedUp;
-        try (ProcessCluster east = ProcessCluster.unformatted(folder, settings("east"));
+        try (ProcessCluster east = ProcessCluster.of(folder, inThreeRacks(), settings("east"));
                 ProcessCluster west = ProcessCluster.ofOneBroker(data.resolve("west"), settings("west"))) {
             UpgradeLogins logins = UpgradeLogins.secure(east, folder, release);
             west.succeeds("format", release);
@@ -71,12 +72,26 @@ class UpgradeWithAllFeaturesTest {
                 ofWest.upgrade(1);
                 checkWithColdRecords(load, ofEast.admin);
                 ofEast.upgrade(3);
+                checkWithColdRecords(load, ofEast.admin);
+
+                // The release reads what this build has written, compacted and uploaded.
+                for (int machine = 1; machine <= 3; machine++) {
+                    ofEast.goBack(machine, release);
+                }
+                ofWest.goBack(1, release);
+                checkWithColdRecords(load, ofEast.admin);
+
+                for (int machine = 1; machine <= 3; machine++) {
+                    ofEast.upgrade(machine);
+                }
+                ofWest.upgrade(1);
                 ofEast.raise();
                 ofWest.raise();
                 commit.call();
                 checkWithColdRecords(load, ofEast.admin);
 
                 load.stop();
+                east.succeeds("racks");
                 east.tidemark("tier verify");
                 west.tidemark("mirror status east --wait 120");
                 west.tidemark("mirror switch east --admin " + source);
@@ -90,6 +105,14 @@ class UpgradeWithAllFeaturesTest {
             north.tidemark("backup restore " + backups + ONE_COPY);
             backedUp.checkCopy(connection(north));
         }
+    }
+
+    /** Each machine is a rack, and a record commits only in two of them. */
+    private static List<String> inThreeRacks() throws IOException {
+        List<String> lines = ProcessCluster.onFreePorts();
+        lines.replaceAll(line -> line.replaceFirst("^(?:10)?(\\d)\\s.*", "$0 broker.rack=rack-$1"));
+        lines.add("set controller " + RackSettings.MIN + "=2");
+        return lines;
     }
 
     private String[] settings(String cluster) throws IOException {
