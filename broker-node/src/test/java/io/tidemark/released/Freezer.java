@@ -1,5 +1,7 @@
 package io.tidemark.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.drill.plan.Loops;
 import io.tidemark.quorum.FreePorts;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** Lets a release write a small cluster with the {@link StoredContent}, and keeps its files for {@link StoredDataTest}. */
 final class Freezer {
@@ -44,16 +47,38 @@ final class Freezer {
                 mirror(cluster, release);
                 cluster.tidemark("backup create " + data.resolve("backup"), release);
             }
-            for (int node : List.of(101, 1, 2)) {
-                cluster.succeeds("kill " + node, release);
+            cluster.succeeds("kill 101", release);
+            if (minor >= 6) {
+                killWhileOnlyTheJournalHasRecords(content(cluster, admin).clients());
+            } else {
+                cluster.succeeds("kill 1", release);
             }
+            cluster.succeeds("kill 2", release);
             keep("killed");
+            if (minor >= 6) {
+                assertThat(cluster.tidemark("log verify", release))
+                        .contains("journaled-0 of broker 1: only the journal has");
+            }
             runAndStop(cluster, release);
             keep("stopped");
             if (minor == 4) {
                 runAndStop(cluster, Release.require(Release.ALL.get(minor), work));
                 keep("run-by-0.5");
             }
+        }
+    }
+
+    /** A script would be too slow, because broker 1 appends the last records to their segment within 200 ms (J13). */
+    private void killWhileOnlyTheJournalHasRecords(QueueClients clients) throws Exception {
+        long pid =
+                Long.parseLong(Files.readString(data.resolve("run/node-1.pid")).strip());
+        ProcessHandle broker = ProcessHandle.of(pid).orElseThrow();
+        // No controller is left to give out a producer id.
+        try (var producer = clients.producer(Map.of("enable.idempotence", false))) {
+            for (String value : StoredContent.JOURNALED) {
+                producer.send(new ProducerRecord<>("journaled", value)).get();
+            }
+            broker.destroyForcibly();
         }
     }
 

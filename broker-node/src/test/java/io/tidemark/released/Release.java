@@ -23,8 +23,8 @@ public record Release(Path root, Path jars) {
     /** The commit of 0.5. */
     public static final String LAST = "7a877617";
 
-    /** The commits of 0.1, 0.2 and so on. */
-    static final List<String> ALL = List.of("dc2f8874", "352810dc", "729a2039", FOURTH, LAST);
+    /** The commits of 0.1, 0.2 and so on. For 0.6 it is the commit that has written its frozen data. */
+    static final List<String> ALL = List.of("dc2f8874", "352810dc", "729a2039", FOURTH, LAST, "d99f17d3");
 
     private static final Path SOURCES = Path.of("..").toAbsolutePath().normalize();
 

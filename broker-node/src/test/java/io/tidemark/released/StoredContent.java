@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.node.OwnAdmin;
 import io.tidemark.server.ProcessCluster;
+import io.tidemark.tool.backup.restore.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,9 +55,18 @@ import org.awaitility.core.ThrowingRunnable;
  */
 record StoredContent(QueueClients clients) {
     static final List<String> VALUES = numbers(0, 20);
+    /** A broker begins its journal after a hundred syncs (J12). */
+    static final List<String> JOURNALED = numbers(0, 300);
+
     static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
+    private static final String OWNED = """
+            apiVersion: kafka.strimzi.io/v1
+            kind: KafkaTopic
+            metadata: {name: owned}
+            spec: {partitions: 1}
+            """;
     private static final long TIMESTAMP = 1_700_000_000_000L;
     private static final String CENTURY_MS =
             String.valueOf(Duration.ofDays(36_500).toMillis());
@@ -87,6 +97,14 @@ record StoredContent(QueueClients clients) {
             create("sited", Map.of(RackSettings.MIN, "2"));
             clients.write("sited", VALUES);
         }
+        if (minor >= 6) {
+            new Shell(clients.connection()).run(0, "apply --owner shop -f -", OWNED);
+            // The Freezer writes its records. With a second replica, the journal would not have the only copy.
+            NewTopic journaled = new NewTopic("journaled", Map.of(0, List.of(1)));
+            admin().createTopics(List.of(journaled.configs(Map.of("retention.ms", "-1"))))
+                    .all()
+                    .get();
+        }
     }
 
     /** Changes the cluster, so it can be called only once. */
@@ -109,6 +127,13 @@ record StoredContent(QueueClients clients) {
         if (minor >= 5) {
             assertThat(setting(topic("sited"), RackSettings.MIN)).isEqualTo("2");
             assertThat(values("sited")).isEqualTo(VALUES);
+        }
+        if (minor >= 6) {
+            assertThat(new Shell(clients.connection())
+                            .run(0, "diff --owner other -f -", OWNED)
+                            .out())
+                    .contains("the owner shop keeps");
+            assertThat(values("journaled")).isEqualTo(JOURNALED);
         }
     }
 

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * written, once after {@code kill -9} and once after a clean stop. If this test fails, mend the product and leave those files
  * as they are.
  *
- * <p>To add the release 0.6, append it to {@link Release#ALL}, add its features to {@link StoredContent}, and run {@code mvn
- * -Dtest=StoredDataTest -Dstored.freeze=6 test}.
+ * <p>To add the release 0.7, append it to {@link Release#ALL}, add its features to {@link StoredContent}, and run {@code mvn
+ * -Dtest=StoredDataTest -Dstored.freeze=7 test}.
  */
 @Tag("cluster")
 class StoredDataTest {
