@@ -65,7 +65,7 @@ class FromGitTest {
             List.of("shop", "till", "kiosk").forEach(user -> as(user).run(0, "produce orders", user));
             assertThat(as("shop").values("orders")).containsExactlyInAnyOrder("shop", "till", "kiosk");
             assertThat(tidemark(cluster, "apply" + files).output()).endsWith("no change\n");
-            String log = tidemark(cluster, "metadata why orders").output();
+            String log = tidemark(cluster, "metadata why orders --entries").output();
             String audit = Files.readString(root.resolve("cluster/logs/node-1/audit.log"));
             assertThat(List.of(log, audit)).allMatch(text -> text.contains("owner=payments commit=4f2a9c1"));
             assertThat(applied.output() + log + audit).doesNotContain("quoted");
